@@ -144,6 +144,18 @@ fn a_conflict_is_shown_before_and_after_its_repair() {
 }
 
 #[test]
+fn the_projector_shows_what_a_repair_deletes() {
+    let mut window = TestWindow::of(5);
+    window.keys("V 1 t s s s s s s c exam=monday Enter s s s s s s");
+    window.keys("i c room=attic Enter c quiz=never Enter s s 2 t s s s s s s");
+    window.keys(
+        "c room=cellar Enter c snack=pretzel Enter s s s s s s 3 t s s s s s s s s H 1 J J J",
+    );
+    window.sees("✗1 room=attic").sees("✗1 quiz=never").sees("s1 deleted these");
+    check_screen("projector-repair", &mut window);
+}
+
+#[test]
 fn a_third_leader_gets_a_rejection() {
     let mut window = TestWindow::of(5);
     let steps = ["1 t s s s s", "i", "c x=1 Enter", "2 t s s s s", "3 t s s s s"];

@@ -463,7 +463,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('v', App::next_diagram)],
         Unless("next view", |view| !view.shows_diagram(), "time"),
     )
-    .help("show the time diagram, then the states of Figure 4, then neither")
+    .help("cycle: time diagram, Figure 4's states, neither; after V, the scenes")
     .keeps_walk()
     .footer(14),
     alarm::keys::OPEN_INVARIANTS,

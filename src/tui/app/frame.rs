@@ -55,6 +55,10 @@ impl App {
         let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
         self.ui.last_frame.note_layout(&layout);
+        self.refresh_scene();
+        let has_now_pane =
+            !self.view().shows_presenter(&layout) && layout.place(Pane::Now).is_some();
+        self.ui.last_frame.note_place_for_rpc(has_now_pane || self.ui.scene.shown.is_some());
         self.remove_outdated_status();
         layout.make_room_for_status(status_line::extra_height(&self.ui, layout.area.width));
         self.layout.clone_from(&layout);

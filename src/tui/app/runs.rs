@@ -70,6 +70,7 @@ impl App {
         // Set up the new run's UI state exactly as in a new window.
         let Self { simulation, mut ui, pending_logs, .. } = Self::new(simulation);
         ui.presents = self.ui.presents;
+        ui.scene.chosen = self.ui.scene.chosen;
         ui.is_textbook_mode = self.ui.is_textbook_mode;
         self.simulation.stop();
         self.ui.prompt = None;

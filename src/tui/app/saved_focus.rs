@@ -2,7 +2,7 @@
 
 use crate::sim::play::names::node_word;
 use crate::tui::screen::panes::PANES;
-use crate::tui::state::{DiagramChoice, Pane, Ui};
+use crate::tui::state::{DiagramChoice, Pane, Scene, Ui};
 use std::fmt::Write;
 
 const FOLLOWS_LEADER: &str = "leader";
@@ -11,6 +11,11 @@ const PRESENTER_VIEW: &str = "large";
 const DIAGRAM_SHOWN: &str = "more";
 const DIAGRAM_HIDDEN: &str = "less";
 const STATES_DIAGRAM: &str = "states";
+const SCENES: [(Scene, &str); 3] = [
+    (Scene::Overview, "scene=overview"),
+    (Scene::Election, "scene=election"),
+    (Scene::Repair, "scene=repair"),
+];
 const ANSWERS_HIDDEN: &str = "guess";
 /// The prefix of a lecture's minute.
 const MINUTE: &str = "minute=";
@@ -31,7 +36,8 @@ impl Ui {
             (self.diagram.chosen().is_some(), DIAGRAM_SHOWN),
             (self.diagram == DiagramChoice::Hidden, DIAGRAM_HIDDEN),
         ];
-        for (is_set, word) in flags {
+        let scenes = SCENES.map(|(scene, word)| (self.scene.chosen == Some(scene), word));
+        for (is_set, word) in flags.into_iter().chain(scenes) {
             if is_set {
                 words.push(' ');
                 words.push_str(word);
@@ -50,6 +56,8 @@ impl Ui {
         self.follows_leader = words.contains(&FOLLOWS_LEADER);
         self.follows_newest = words.contains(&FOLLOWS_NEWEST);
         self.presents = words.contains(&PRESENTER_VIEW);
+        self.scene.chosen =
+            SCENES.into_iter().find(|(_, word)| words.contains(word)).map(|(scene, _)| scene);
         self.preferences.hides_log_answers |= words.contains(&ANSWERS_HIDDEN);
         let minute = words.iter().find_map(|word| word.strip_prefix(MINUTE)?.parse().ok());
         if let Some(minute) = minute {

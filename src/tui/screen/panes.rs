@@ -183,7 +183,7 @@ pub(crate) fn hit(
     position: Position,
 ) -> Option<(Pane, Option<Target>)> {
     // The presenter view has a different layout, and ignores clicks.
-    if view.shows_presenter(layout) {
+    if view.shows_presenter(layout) && !view.ui.zoom {
         return None;
     }
     let (pane, area) = match layout.reading_area {

@@ -8,6 +8,7 @@ use ratatui::layout::Rect;
 pub(crate) struct LastFrame {
     size_class: SizeClass,
     has_store_pane: bool,
+    can_show_rpc: bool,
     /// The area of the server table, below its titles.
     pub(crate) logs_area: Rect,
 }
@@ -21,6 +22,15 @@ impl LastFrame {
     pub(crate) fn note_layout(&mut self, layout: &Layout) {
         self.has_store_pane = layout.place(Pane::Store).is_some();
         self.logs_area = layout.inner(Pane::Logs);
+    }
+
+    pub(crate) fn note_place_for_rpc(&mut self, has_place: bool) {
+        self.can_show_rpc = has_place;
+    }
+
+    /// Whether the frame has a place for the report on an RPC, so that other panes need not repeat it.
+    pub(crate) fn can_show_rpc(self) -> bool {
+        self.can_show_rpc
     }
 
     pub(crate) fn size_class(self) -> SizeClass {

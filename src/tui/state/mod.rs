@@ -26,6 +26,7 @@ pub(crate) mod prompt;
 mod prompt_kind;
 pub(crate) mod released;
 mod rpc;
+mod scene;
 mod status;
 pub(crate) mod tick_clock;
 mod ui;
@@ -39,6 +40,7 @@ pub(crate) use help::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};
 pub(crate) use pane::Pane;
+pub(crate) use scene::Scene;
 pub use status::StatusLine;
 pub(crate) use status::StatusTopic;
 pub use ui::{

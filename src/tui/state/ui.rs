@@ -13,6 +13,7 @@ use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
+use super::scene::SceneState;
 use super::status::{StatusDetails, StatusLine};
 use super::{AlarmDetails, DiagramChoice, LogSpace, Pane, PendingHandIn, released};
 use crate::raft::ids::{NodeId, Term};
@@ -144,6 +145,7 @@ pub struct Ui {
     pub(crate) is_textbook_mode: bool,
     /// The presenter view is on.
     pub presents: bool,
+    pub(crate) scene: SceneState,
     /// The presenter view is reduced to the logs.
     pub(crate) logs_only: bool,
     /// The zoomed Logs pane replaces the presenter view, to show a conflict's commands.
@@ -214,6 +216,7 @@ impl Default for Ui {
             last_frame: LastFrame::default(),
             is_textbook_mode: false,
             presents: false,
+            scene: SceneState::default(),
             logs_only: false,
             presents_zoomed: false,
             lecture: None,

@@ -10,6 +10,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::{PrevoteDenial, VoteDenial};
 use crate::sim::cluster::event::MessageSummary;
+use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// The entries that are compared between the sender of a request and its receivers.
@@ -30,6 +31,8 @@ pub(crate) struct Verdict {
     /// From a sentence down to a single word.
     pub(crate) wordings: Vec<String>,
     pub(crate) style: Style,
+    /// Whether the logs match, and the words for a sign that stands at the compared column. `None` while it is pending.
+    pub(super) at_column: Option<(bool, String)>,
     /// The append has not arrived, so the note has the follower's `matchIndex` instead of a result.
     pub(super) is_pending: bool,
 }
@@ -111,6 +114,21 @@ impl Comparison {
     /// The index that is marked in a server's log.
     pub(crate) fn marked_index(&self, server: NodeId) -> Option<Index> {
         self.marks.iter().find(|(marked, _)| *marked == server).map(|(_, index)| *index)
+    }
+
+    /// The sign and the words for a follower's check, to be drawn at the compared column.
+    pub(crate) fn verdict_at_column(
+        &self,
+        follower: NodeId,
+        theme: &Theme,
+    ) -> Option<(char, String, Style)> {
+        let verdict = self.verdicts.iter().find(|verdict| verdict.follower == follower)?;
+        let (sign, text) = match &verdict.at_column {
+            Some((true, text)) => ('=', text.clone()),
+            Some((false, text)) => (if theme.is_ascii() { '#' } else { '≠' }, text.clone()),
+            None => ('?', format!("{follower} has yet to check this")),
+        };
+        Some((sign, text, verdict.style))
     }
 
     /// The longest caption that fits.

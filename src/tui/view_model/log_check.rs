@@ -20,6 +20,9 @@ use crate::sim::play::pointing::Pointer;
 use crate::tui::toolkit::theme::Theme;
 use std::collections::BTreeMap;
 
+/// The most events that are searched for a move of nextIndex, so that a frame stays quick.
+const EVENTS_SEARCHED_MAX: usize = 2000;
+
 /// The checks that are under way between one leader and its followers. There is at least one.
 pub(crate) struct LogChecks {
     pub(crate) leader: NodeId,
@@ -79,7 +82,8 @@ impl PrevEntry {
 }
 
 impl LogCheck {
-    fn verdict(&self, theme: &Theme) -> Option<Verdict> {
+    /// If the frame has a report on the RPC, the verdict leaves out the sentence that is in that report.
+    fn verdict(&self, theme: &Theme, has_report: bool) -> Option<Verdict> {
         let Self { follower, prev: LogPosition { index, term }, .. } = *self;
         let prefix = format!("{follower}'s #{index} has term");
         let (sentence, short, word) = match self.prev_entry {
@@ -109,14 +113,47 @@ impl LogCheck {
         let shorter = is_rejected.then(|| format!("#{index}: no"));
         Some(Verdict {
             follower,
+            at_column: self.is_done.then(|| (!is_rejected, self.text_at_column())),
             wordings: [sentence, short]
                 .into_iter()
+                .skip((has_report && self.is_done).into())
                 .chain(shorter)
                 .chain([word.to_owned()])
                 .collect(),
             style: if is_rejected { theme.lost().bold() } else { theme.loud() },
             is_pending: !self.is_done,
         })
+    }
+
+    fn text_at_column(&self) -> String {
+        let Self { follower, prev: LogPosition { index, term }, .. } = *self;
+        match self.prev_entry {
+            PrevEntry::Missing => format!("{follower} has no #{index}"),
+            PrevEntry::OtherTerm(other) => format!("term {term}, but {follower} has term {other}"),
+            PrevEntry::SameTerm => format!("both have term {term}"),
+            PrevEntry::LogStart => "any log matches at the start".to_owned(),
+            PrevEntry::Compacted => format!("{follower} found a match"),
+        }
+    }
+
+    /// The caption beside a report on the RPC, which has the verdict: how nextIndex has moved, and what is compared.
+    fn captions_beside_report(&self, view: &View<'_>, leader: NodeId) -> Vec<String> {
+        let link = format!("{leader}{}{}", view.theme.signs.next, self.follower);
+        let fields = format!("prevLogIndex {}, prevLogTerm {}", self.prev.index, self.prev.term);
+        let Some(moved) = next_index_move(view, leader, self.follower) else {
+            return vec![
+                format!("{link}: {fields}"),
+                fields,
+                format!("checks #{}", self.prev.index),
+            ];
+        };
+        let moved = format!("nextIndex {}", moved.text(view.theme));
+        vec![
+            format!("{link}: {moved}, so {fields}"),
+            format!("{moved}, so {fields}"),
+            format!("{link}: {moved}"),
+            moved,
+        ]
     }
 
     /// The check in the words of Figure 2, longest first:
@@ -255,12 +292,19 @@ impl LogChecks {
             .checks
             .iter()
             .filter(|check| check.is_done || check.follower == described.follower);
+        let has_report = view.stepped_rpc().is_some() && view.ui.last_frame.can_show_rpc();
         Comparison {
             marks,
             receiver: described.follower,
             index: described.prev.index,
-            captions: described.captions(self.leader, view.theme),
-            verdicts: with_notes.filter_map(|check| check.verdict(view.theme)).collect(),
+            captions: if has_report {
+                described.captions_beside_report(view, self.leader)
+            } else {
+                described.captions(self.leader, view.theme)
+            },
+            verdicts: with_notes
+                .filter_map(|check| check.verdict(view.theme, has_report))
+                .collect(),
         }
     }
 
@@ -303,6 +347,47 @@ impl LogChecks {
         let unchecked = entries(next_index, prev.index.prev());
         Some(format!("{plan}; a hint in the reply lets it jump back past {unchecked}"))
     }
+}
+
+/// A leader's lowering of nextIndex after a rejection.
+pub(crate) struct NextIndexMove {
+    from: Index,
+    pub(crate) to: Index,
+}
+
+impl NextIndexMove {
+    /// `6 → 5`
+    pub(crate) fn text(&self, theme: &Theme) -> String {
+        format!("{} {} {}", self.from, if theme.is_ascii() { "->" } else { "→" }, self.to)
+    }
+}
+
+/// The move of nextIndex that the frame's message shows: the rejection that causes it, or the append that follows it.
+pub(crate) fn next_index_move(
+    view: &View<'_>,
+    leader: NodeId,
+    follower: NodeId,
+) -> Option<NextIndexMove> {
+    let message =
+        view.subject_message().filter(|it| it.involves(leader) && it.involves(follower))?;
+    let move_in = |decision| match decision {
+        Event::BackedOff { peer, from, to, .. } if peer == follower && to < from => {
+            Some(NextIndexMove { from, to })
+        }
+        _ => None,
+    };
+    let Message::AppendEntries(append) = &message.flight.envelope.message else {
+        return message.decisions().find_map(move_in);
+    };
+    let events = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
+    let of_leader =
+        events.filter(|event| event.node == Some(leader)).filter_map(|event| match event.fact {
+            Fact::Node(decision) => Some(decision),
+            _ => None,
+        });
+    let mut in_term = of_leader.take_while(|decision| !matches!(decision, Event::Leader { .. }));
+    let is_current = message.flight.envelope.term == view.cluster.node(leader)?.hard_state().term;
+    in_term.find_map(move_in).filter(|it| is_current && it.to == append.prev.index.next())
 }
 
 /// Says that the leader has already lowered `nextIndex` after a follower's rejection at `rejected`. `None` if it has

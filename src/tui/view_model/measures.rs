@@ -29,9 +29,13 @@ impl View<'_> {
     pub(crate) fn shows_presenter(&self, layout: &Layout) -> bool {
         let ui = self.ui;
         let has_no_overlay_but_text = matches!(ui.top_pane(), None | Some(Pane::Text));
+        let has_other_zoom = ui.zoom && !ui.presents_zoomed;
         self.shows_only_logs()
             || (ui.presents && ui.shown_answers().is_some())
-            || (ui.presents && has_no_overlay_but_text && !ui.zoom && self.presenter_fits(layout))
+            || (ui.presents
+                && has_no_overlay_but_text
+                && !has_other_zoom
+                && self.presenter_fits(layout))
     }
 
     /// Whether the screen is large enough for the presenter view.

@@ -17,7 +17,7 @@ pub(crate) mod deletions;
 mod disclosure;
 pub(crate) mod keymap;
 mod layer;
-mod log_check;
+pub(crate) mod log_check;
 pub(crate) mod measures;
 mod pane_row;
 pub(crate) mod play_titles;

@@ -1,4 +1,5 @@
 //! The presenter view and the lecture.
 
 mod lecture;
+mod scenes;
 mod view;

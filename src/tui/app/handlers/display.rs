@@ -62,6 +62,10 @@ impl App {
     }
 
     pub(in crate::tui::app) fn next_diagram(&mut self) {
+        if self.view().shows_presenter(&self.layout) && self.ui.shown_answers().is_none() {
+            self.choose_next_scene();
+            return;
+        }
         let previous = self.view().diagram();
         self.ui.diagram = DiagramChoice::after(previous);
         let next = self.ui.diagram.chosen();

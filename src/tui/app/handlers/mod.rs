@@ -11,6 +11,7 @@ mod mouse;
 mod navigation;
 mod plans;
 mod reload;
+mod scenes;
 mod search;
 mod stepping;
 mod time;

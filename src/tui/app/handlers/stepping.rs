@@ -32,6 +32,7 @@ impl App {
         // Ticks of the running clock may still be queued.
         self.simulation.stop();
         self.ui.follows_leader = false;
+        self.show_log_of_followed_server();
         self.prepare_step_report();
         let server = self.view().selected().id();
         let will_fork = !self.simulation.replays_known_path() && self.would_fork(Action::Step(1));
@@ -42,7 +43,7 @@ impl App {
         self.report_travel(Ok(()));
         if will_fork {
             self.ui.say(NEW_BRANCH);
-        } else if skipped > 0 {
+        } else if skipped > 0 && !self.ui.presents {
             let replies = words::count(skipped, "reply", "replies");
             self.ui.say(format!(
                 "skipped {replies} that changed nothing: J goes on, and e shows every message"

@@ -37,6 +37,12 @@ pub(super) fn draw_below(
     }
 }
 
+/// The deletion to draw below a table that has only one line per server: the selected server's, or else the first.
+pub(super) fn for_line_below_table<'a>(view: &View<'a>) -> Option<Deletion<'a>> {
+    let with_commands = view.deletions().filter(|it| !it.is_loss() && it.commands(1).is_some());
+    with_commands.min_by_key(|it| !view.is_selected(it.server))
+}
+
 /// Returns the label for the entries that [`draw_below`] draws, and its position. Returns `None` if it fits neither after
 /// nor before them.
 pub(super) fn label_below(

@@ -7,7 +7,7 @@
 //! 4. A wider pane shows at least as much, because commands are added in a fixed order until one does not fit. Rule 1
 //!    takes precedence: at the width where a long log first fits whole, its terms replace commands.
 //!
-//! This is pure geometry. The work depends on the pane's width, and never on the length of the logs.
+//! The entries that a message compares, deletes or sends come before these rules. This is pure geometry. The work depends on the pane's width, and never on the length of the logs.
 
 use crate::raft::ids::Index;
 use crate::tui::toolkit::pen::cells;
@@ -118,6 +118,10 @@ pub(super) struct Outline {
     pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,
+    /// The entries after a conflict will be sent, so their commands come before those of no-ops.
+    pub(super) favours_writes: bool,
+    /// The entries that the frame's message compares, deletes or sends, most important first.
+    pub(super) stressed: Vec<Index>,
     /// The indexes whose terms are highlighted.
     pub(super) marked: Vec<Index>,
     /// Without their last entries, logs of different lengths would look alike.
@@ -152,10 +156,11 @@ impl Outline {
         if !is_whole {
             self.show_main_terms(&mut builder);
         }
-        let main = builder
-            .visible_in(self.conflict.as_slice())
-            .into_iter()
-            .chain([self.newest, self.last]);
+        let mut main = builder.visible_in(self.conflict.as_slice());
+        main.extend([self.newest, self.last]);
+        if self.favours_writes {
+            main.retain(|index| (widths.has_write)(*index));
+        }
         let has_main_commands = builder.show_in_order(main, Form::Expanded);
         if !is_whole {
             self.fill_scrolling_logs(has_main_commands, &mut builder);
@@ -185,6 +190,13 @@ impl Outline {
         }
         let starts = self.mentioned.iter().map(|range| *range.start());
         builder.show_in_order(self.marked.iter().copied().chain(starts), Form::Compact);
+        if !self.stressed.is_empty() {
+            builder.show(self.last, Form::Compact);
+        }
+        for &index in &self.stressed {
+            let form = if (widths.has_write)(index) { Form::Expanded } else { Form::Compact };
+            builder.show(index, form);
+        }
         for range in &self.mentioned {
             builder.show_in_order(indexes(range), Form::Compact);
         }

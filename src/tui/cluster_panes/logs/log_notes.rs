@@ -171,7 +171,8 @@ impl LogNotes {
         for pointer in tagged_pointers(view).filter(|pointer| pointer.servers.len() == 1) {
             wanted.extend(pointer.servers.iter().map(|server| Note::tag(view, pointer, server)));
         }
-        if let Some(comparison) = view.comparison() {
+        // The repair scene draws its verdict between the two logs.
+        if let Some(comparison) = view.comparison().filter(|_| style.kind != TableKind::Repair) {
             for verdict in comparison.verdicts(style.servers == ServerColumns::Variables) {
                 let server = verdict.follower;
                 let entry = comparison.marked_index(server);
@@ -355,6 +356,10 @@ impl LogNotes {
         let mark = grid.column(last).filter(|_| last > node.log().last_index());
         let row_end = mark.map_or(grid.end_of(last), |mark| mark.x + style.shape.compact_width());
         let mut x = grid.end_of(view.last_index()).min(width.saturating_sub(needed)).max(row_end);
+        if note.kind == NoteKind::Verdict {
+            // Further right, it would seem to be about the entries of the longer logs there.
+            x = row_end;
+        }
         let width = x.saturating_add(needed).clamp(width, width_max);
         // A verdict may touch a compact entry if it has no room otherwise.
         let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);

@@ -15,6 +15,7 @@ mod grid;
 mod log_heading;
 mod log_notes;
 mod outline;
+pub(crate) mod repair;
 mod servers;
 pub(crate) mod slide;
 mod snapshot_box;
@@ -228,6 +229,26 @@ pub(crate) fn draw_untitled(view: &View<'_>, kind: TableKind, area: Rect, buffer
     let table = Table::new(view, kind, below_heading(area));
     Pen::on(buffer, area, 0, view.theme).line(&log_heading::top_line(view, &table, area.width));
     table.draw(view, buffer);
+}
+
+/// If the presenter view's table in `area` has no spare lines, draws a server's deleted entries into `line`, each at its
+/// column. Returns whether it did.
+pub(crate) fn draw_deleted_entries(
+    view: &View<'_>,
+    area: Rect,
+    line: Rect,
+    buffer: &mut Buffer,
+) -> bool {
+    let Some(deletion) = deleted::for_line_below_table(view) else { return false };
+    let table = Table::new(view, TableKind::Presenter, below_heading(area));
+    if table.style.lines > 1 {
+        return false;
+    }
+    let [servers, logs, _] = table.split(line);
+    let label = format!("{} {} ", deletion.server, deletion.verb());
+    Pen::on(buffer, servers, 0, view.theme).right(&label, servers.width, view.theme.lost().bold());
+    deleted::draw_below(view, deletion, &table, logs, buffer);
+    true
 }
 
 /// Whether the table in `area` has no room for a conflict's commands, so that the screen should offer the zoom.

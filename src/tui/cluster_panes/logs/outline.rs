@@ -6,8 +6,9 @@ use super::entries::distinct_entries_at;
 use super::entry_cell::CellShape;
 use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Grid, Outline, Widths};
+use super::repair;
 use super::snapshot_box::SNAPSHOT_LABEL_WIDTH;
-use super::style::TableStyle;
+use super::style::{TableKind, TableStyle};
 use crate::raft::ids::Index;
 use crate::raft::log::Payload;
 use crate::raft::log::wire::{MEMBERS, serial_of};
@@ -70,7 +71,9 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     log_ends.extend(view.deletions().map(|deletion| deletion.last));
     log_ends.sort_unstable();
     let conflict = conflict(view);
-    Outline {
+    let outline = Outline {
+        favours_writes: conflict.is_some() && !view.shows().steady_layout,
+        stressed: stressed(view, conflict.as_ref()),
         last: log_ends.last().copied().unwrap_or_default(),
         newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
         only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
@@ -79,7 +82,30 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
         marked: Vec::new(),
         log_ends,
         cursor: cursor(view, style),
+    };
+    match repair::pair(view).filter(|_| style.kind == TableKind::Repair) {
+        Some(pair) => repair::outline(view, pair, outline),
+        None => outline,
     }
+}
+
+/// While the frame is about a message that is checked against a conflict: the compared entry, and then the conflict. A
+/// play's pages choose their own entries.
+fn stressed(view: &View<'_>, conflict: Option<&RangeInclusive<Index>>) -> Vec<Index> {
+    let is_about_message = view.subject_message().is_some() && !view.shows().steady_layout;
+    let (Some(conflict), Some(comparison)) =
+        (conflict.filter(|_| is_about_message), view.comparison())
+    else {
+        return Vec::new();
+    };
+    let compared = Some(comparison.index).filter(|index| conflict.contains(index));
+    compared.into_iter().chain(first_indexes(conflict)).collect()
+}
+
+/// As many indexes of a range as can get their commands on any screen.
+pub(super) fn first_indexes(range: &RangeInclusive<Index>) -> impl Iterator<Item = Index> + use<> {
+    const COUNT_MAX: usize = 16;
+    (range.start().0..=range.end().0).take(COUNT_MAX).map(Index)
 }
 
 /// The entries that a text points at. A text cannot point at the entries that the user adds, so wherever tags can

@@ -17,6 +17,8 @@ const NEXT_INDEX_X: u16 = 43;
 /// The columns of the Servers pane. Each variant includes those of the variants before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ServerColumns {
+    /// Only the symbol of the role.
+    Symbol,
     Term,
     /// The timer, which is replaced by nextIndex during a repair.
     Timer,
@@ -32,6 +34,7 @@ impl ServerColumns {
     /// The pane's width, including the gap after it.
     pub(super) fn width(self) -> u16 {
         match self {
+            Self::Symbol => 7,
             Self::Term => 23,
             Self::Timer => 30,
             Self::Variables => 55,
@@ -60,11 +63,14 @@ impl ServerColumns {
     }
 
     pub(super) fn draw_headings(self, view: &View<'_>, pen: &mut Pen<'_>) {
+        if self == Self::Symbol {
+            return;
+        }
         let theme = view.theme;
         pen.go_to(ROLE_TEXT_X - self.shift()).text("role", theme.label());
         pen.go_to(TERM_X - 1 - self.shift()).text("term", theme.label()).go_to(TIMER_X);
         match self {
-            Self::Term => {}
+            Self::Symbol | Self::Term => {}
             Self::Timer => _ = pen.text(role::timer_column_heading(view), theme.label()),
             Self::Variables => {
                 pen.text("timer vote commit", theme.label()).go_to(NEXT_INDEX_X);
@@ -77,7 +83,10 @@ impl ServerColumns {
     pub(super) fn draw(self, view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
         let theme = view.theme;
         pen.go_to(ROLE_X - self.shift());
-        if view.sees(node.id()) {
+        if self == Self::Symbol {
+            let (symbol, _) = role::symbol_and_label(view, node);
+            pen.symbol(symbol, theme.line(node.hard_state().term).bold());
+        } else if view.sees(node.id()) {
             self.draw_own_state(view, node, pen);
         } else {
             pen.skip(1).text("?", theme.label());
@@ -97,7 +106,7 @@ impl ServerColumns {
         role::draw_role(view, node, term_x - 1, self == Self::Variables, pen);
         pen.go_to(term_x).number(state.term.0, term_width, style);
         match self {
-            Self::Term => {}
+            Self::Symbol | Self::Term => {}
             Self::Timer => role::draw_timer_or_next_index(view, node, pen.go_to(TIMER_X)),
             Self::Variables => {
                 role::draw_timer(view, node, pen.go_to(TIMER_X));

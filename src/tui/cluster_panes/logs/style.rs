@@ -30,6 +30,8 @@ pub(crate) enum TableKind {
     Panes,
     Presenter,
     LogsOnly,
+    /// The leader and one follower, with spare lines for what passes between them.
+    Repair,
 }
 
 pub(super) struct TableStyle {
@@ -52,6 +54,9 @@ pub(super) struct TableStyle {
 impl TableStyle {
     /// `area` includes the column headings, but not the titles.
     pub(super) fn new(view: &View<'_>, kind: TableKind, area: Rect) -> Self {
+        if kind == TableKind::Repair {
+            return Self::for_repair(view, area);
+        }
         let width = area.width;
         let play_space = view.ui.log_space();
         let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
@@ -123,6 +128,20 @@ impl TableStyle {
             shape: CellShape::new(highest_term, is_padded).for_lines(lines),
             is_crowded: !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE,
             replaces_store: false,
+        }
+    }
+
+    fn for_repair(view: &View<'_>, area: Rect) -> Self {
+        let logs_only = Self::new(view, TableKind::LogsOnly, area);
+        let lines = view.ui.last_frame.size_class().lines_per_server_max();
+        Self {
+            kind: TableKind::Repair,
+            servers: ServerColumns::Symbol,
+            logs_x: ServerColumns::Symbol.width(),
+            lines: lines + 1,
+            shape: logs_only.shape.for_lines(lines),
+            is_crowded: false,
+            ..logs_only
         }
     }
 

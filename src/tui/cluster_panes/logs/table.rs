@@ -6,7 +6,7 @@ use super::log_notes::LogNotes;
 use super::servers::{self, ServerColumns};
 use super::store_strip::StoreStrip;
 use super::style::{TableKind, TableStyle};
-use super::{deleted, entries, outline};
+use super::{deleted, entries, outline, repair};
 use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::{below_heading, split_left, split_top};
@@ -78,8 +78,11 @@ impl<'a> Table<'a> {
     fn with_style(view: &View<'a>, mut style: TableStyle, area: Rect) -> Self {
         let outline = outline::of(view, &style);
         let mut notes = LogNotes::new(view, &style);
-        let reserved_width = notes.reserved_width(view, &outline, &style);
-        let preferred_width = notes.preferred_width(view, &outline, &style);
+        let has_spare_lines = style.kind == TableKind::Repair;
+        let preferred_width =
+            if has_spare_lines { 0 } else { notes.preferred_width(view, &outline, &style) };
+        let reserved_width =
+            if has_spare_lines { 0 } else { notes.reserved_width(view, &outline, &style) };
         // Tags need their room, but notes on a conflict can go into the caption.
         let conflict = outline.conflict.clone().filter(|_| !view.shows().steady_layout);
         // Reserve room for the gaps in a conflict, even if that hides the word `no-op` in one entry.
@@ -101,8 +104,11 @@ impl<'a> Table<'a> {
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
         let first_slot = (view.selected().id().slot() + 1).saturating_sub(row_count);
-        let nodes = view.cluster.nodes().skip(first_slot).take(row_count);
-        let rows = nodes.map(|node| Row::of(view, node, &grid, style.shape)).collect();
+        let nodes = match repair::pair(view).filter(|_| style.kind == TableKind::Repair) {
+            Some(pair) => pair.to_vec(),
+            None => view.cluster.nodes().skip(first_slot).take(row_count).collect(),
+        };
+        let rows = nodes.into_iter().map(|node| Row::of(view, node, &grid, style.shape)).collect();
         Self { area, style, grid, notes, rows }
     }
 

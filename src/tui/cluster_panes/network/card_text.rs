@@ -1,7 +1,8 @@
 //! The texts on a server's card in the Network pane: its role, and its part in an election. Each text comes in several
 //! wordings, longest first.
 
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::LogPosition;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::reach::Direction;
@@ -36,6 +37,24 @@ pub(super) fn election_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<Stri
     }
     let Some(vote) = current_vote(view, node) else { return Vec::new() };
     vec![format!("voted {vote}"), format!("{}{vote}", view.theme.signs.next)]
+}
+
+/// The wordings of a server's last entry, which decides its votes (§5.4.1). Empty if all logs are empty.
+pub(super) fn last_entry_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
+    let LogPosition { index, term } = node.log().last();
+    if view.last_index() == Index::ZERO {
+        Vec::new()
+    } else if index == Index::ZERO {
+        vec!["empty log".to_owned(), "#0".to_owned()]
+    } else {
+        let short = format!("#{index} t{term}");
+        vec![
+            format!("last entry #{index}, term {term}"),
+            format!("last #{index} term {term}"),
+            format!("last {short}"),
+            short,
+        ]
+    }
 }
 
 /// `follows s2`. `None` if it follows no other server, or if that may not be shown.

@@ -10,10 +10,14 @@
 //! The selected server's card has a mark before its name. All cards have the same size. It depends on the area and the
 //! number of servers, never on a server's state.
 
-use super::card_text::{election_wordings, followed_leader, mixes_terms, role_wordings};
+use super::card_text::{
+    election_wordings, followed_leader, last_entry_wordings, mixes_terms, role_wordings,
+};
 use super::regions::Regions;
+use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::role;
+use crate::tui::state::Scene;
 use crate::tui::toolkit::pen::{Pen, columns, digits, wipe};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::seats::CARD_GAP_WIDTH;
@@ -37,6 +41,17 @@ const SIZES: [(Size, u32, u16); 9] = [
     (Size::new(8, 2), 40, 6),
     (Size::new(10, 1), 40, CARD_GAP_WIDTH),
 ];
+/// The sizes on a ring that stands alone, largest first. A fourth row is for the last entry.
+const DETAILED_SIZES: [Size; 7] = [
+    Size::new(24, 5),
+    Size::new(20, 4),
+    Size::new(16, 4),
+    Size::new(14, 4),
+    Size::new(16, 3),
+    Size::new(14, 3),
+    Size::new(12, 3),
+];
+const DETAILED_PERCENT_MAX: u32 = 36;
 /// Fallbacks if none of [`SIZES`] fits. The first shows the timer as a number, the second only the symbol and the name.
 /// Such cards may touch.
 const SIZE_WITHOUT_BAR: Size = Size::new(7, 1);
@@ -55,7 +70,7 @@ const TICKS_WIDTH_MAX: u16 = 4;
 /// Places the cards on the ring, keeping each group of a partition together.
 pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
     let count = view.cluster.node_count();
-    let mut size = card_size(count, area);
+    let mut size = detailed_size(view, area).unwrap_or_else(|| card_size(count, area));
     if view.theme.needs_brackets() && size.width < WIDTH_WITH_MARGINS {
         size.width += 1;
     }
@@ -67,6 +82,25 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
         ring.build_walls(&regions.groups);
     }
     ring
+}
+
+/// Whether the ring is the whole picture, so that the cards must say what the servers' table otherwise would.
+fn stands_alone(view: &View<'_>) -> bool {
+    view.ui.scene.shown == Some(Scene::Election)
+}
+
+/// The size of the cards on a ring that stands alone. `None` if no such size fits.
+fn detailed_size(view: &View<'_>, area: Rect) -> Option<Size> {
+    let count = view.cluster.node_count();
+    let has_entries = view.last_index() > Index::ZERO;
+    let fits = |size: &Size| {
+        let ring = Ring::new(count, *size, area);
+        (size.height != 4 || has_entries)
+            && 2 * size.width + 2 <= area.width
+            && ring.covered_percent() <= DETAILED_PERCENT_MAX
+            && ring.has_gaps(Margin::new(2, 1))
+    };
+    DETAILED_SIZES.into_iter().filter(|_| stands_alone(view)).find(fits)
 }
 
 fn card_size(count: usize, area: Rect) -> Size {
@@ -133,6 +167,9 @@ fn mark_and_card(mut card: Rect, pane: Rect, theme: &Theme) -> (Rect, Rect) {
 fn left_margin(card: Rect, theme: &Theme) -> u16 {
     u16::from(card.height > 1 || theme.needs_brackets())
 }
+
+/// The wordings of a row, longest first, and their style.
+type CardLine = (Vec<String>, Style);
 
 struct Card<'v, 'a> {
     view: &'v View<'a>,
@@ -204,6 +241,14 @@ impl<'v, 'a> Card<'v, 'a> {
         for row in 1..=last_row {
             let mut pen = self.pen(row, buffer);
             if let Some(timer) = timer.filter(|_| row == last_row) {
+                // A last entry that has no row of its own shares the timer's.
+                if stands_alone(self.view) && self.area.height == 3 {
+                    let shortest =
+                        last_entry_wordings(self.view, self.node).pop().unwrap_or_default();
+                    if !shortest.is_empty() {
+                        pen.text(&shortest, self.body_style).skip(1);
+                    }
+                }
                 self.draw_timer(timer, &[], &mut pen);
             } else if let Some((wordings, style)) = lines.next() {
                 pen.text(&words::first_that_fits(wordings, pen.room()), style);
@@ -238,7 +283,7 @@ impl<'v, 'a> Card<'v, 'a> {
         let is_in_mixed_election = self.mixes_terms && !self.votes.is_empty();
         let wordings = if self.area.height == 2 {
             self.votes.clone()
-        } else if is_in_mixed_election && !self.has_term_row() {
+        } else if stands_alone(self.view) || (is_in_mixed_election && !self.has_term_row()) {
             vec![format!("term {term}"), format!("t{term}")]
         } else if self.area.width >= WIDTH_FOR_TERM && !self.has_term_row() {
             vec![format!("term {term}")]
@@ -258,11 +303,14 @@ impl<'v, 'a> Card<'v, 'a> {
     }
 
     /// The texts below the name. Those that do not fit above the timer are left out.
-    fn lines(&self) -> Vec<(Vec<String>, Style)> {
+    fn lines(&self) -> Vec<CardLine> {
         let role = (role_wordings(self.view, self.node), self.role_style());
         let term = self.node.hard_state().term;
         let term = (vec![format!("term {term}"), format!("t{term}")], self.body_style);
         let votes = (self.votes.clone(), self.emphasis());
+        if stands_alone(self.view) {
+            return self.detailed_lines(role, votes);
+        }
         let leader = Vec::from_iter(followed_leader(self.view, self.node));
         match self.area.height {
             3 if self.shows_election() => vec![votes, term],
@@ -271,6 +319,22 @@ impl<'v, 'a> Card<'v, 'a> {
             _ if self.has_term_row() => vec![role, term],
             _ => vec![role],
         }
+    }
+
+    /// The role, the vote and the last entry. The term is in the title.
+    fn detailed_lines(&self, role: CardLine, (mut votes, style): CardLine) -> Vec<CardLine> {
+        let mut lines = Vec::new();
+        if self.area.height > 4 || !self.shows_election() {
+            lines.push(role);
+        } else if self.view.gathers_votes(self.node) {
+            let with_role = votes.iter().map(|tally| format!("{} {tally}", role.0[0]));
+            votes = with_role.chain(votes.iter().cloned()).collect();
+        }
+        if self.shows_election() {
+            lines.push((votes, style));
+        }
+        lines.push((last_entry_wordings(self.view, self.node), self.body_style));
+        lines
     }
 
     /// Whether the vote or the tally takes the place of the role, if only one of them fits.

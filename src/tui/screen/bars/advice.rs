@@ -34,7 +34,12 @@ fn can_follow_advice(view: &View<'_>) -> bool {
     let needs_other_keys = view.top_pane().is_some()
         || view.ui.log_panes.is_editing()
         || view.ui.focused_pane() == Pane::Network;
-    !has_script && !is_busy && !needs_other_keys && !view.hides_answers && !view.is_replay()
+    !has_script
+        && !is_busy
+        && !needs_other_keys
+        && !view.hides_answers
+        && !view.is_replay()
+        && !view.ui.presents
 }
 
 /// In a contested election, explains why the header counts fewer votes for a candidate than the server table shows.

@@ -1,47 +1,41 @@
-//! Presenter view, for a projector and a large terminal font: a headline, the logs, the network and one text.
+//! Presenter view, for a projector and a large terminal font: a headline, one picture and one text.
 //!
-//! The layout does not shift between texts, because space for the play's longest log is reserved from the start. Zoomed
-//! in, the view has only the logs.
+//! The picture is the [`Scene`]: the ring for an election, two logs for a repair, or an overview of both. The overview does
+//! not shift between a play's texts, because space for the longest log is reserved from the start. Zoomed in, the view has
+//! only the logs.
 
-use super::bars::{candidates, footer, header};
+mod headline;
+mod text;
+
+use super::bars::footer;
+use super::panes;
 use super::reading_column::page_lines;
-use crate::raft::node::Event;
-use crate::raft::node::event::words::Wording;
 use crate::session::Page;
-use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::tui::cluster_panes::logs::{self, TableKind, clients};
-use crate::tui::cluster_panes::now::offers::ZOOM_LABEL;
-use crate::tui::cluster_panes::{now, store};
-use crate::tui::state::Pane;
+use crate::tui::cluster_panes::{network, now, store};
 use crate::tui::state::layout::{Layout, split_left, split_top};
-use crate::tui::toolkit::pen::{Pen, cells, columns};
-use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
-use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing};
-use crate::tui::view_model::{ServerStatus, View, words};
+use crate::tui::state::{Pane, Scene};
+use crate::tui::toolkit::pen::{Pen, cells, wipe};
+use crate::tui::view_model::{View, words};
+use headline::draw_headline;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Rect, Size};
-use ratatui::style::Style;
-use ratatui::text::Line;
-use std::fmt::Write;
+use ratatui::layout::{Margin, Rect};
+use text::{fit_lines, text_lines};
 
 /// The network's width if the normal layout has no network.
 const NETWORK_WIDTH: u16 = 22;
 /// The least area and width that the network leaves for the text, so that a question fits with its choices.
 const TEXT_CELLS_MIN: u16 = 520;
 const TEXT_WIDTH_MIN: u16 = 44;
-/// From this width on, the headline includes the lecture clock.
-const WIDTH_FOR_CLOCK: u16 = 72;
 /// From this width on, the text has a left margin of two columns instead of one.
 const WIDTH_FOR_MARGIN: u16 = 80;
 /// The height that the network and the text must have before servers get further rows.
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
+/// Beside the ring, the widths of the text. The least one has a field of an RPC and its value.
+const RPC_WIDTH_MIN: u16 = 32;
+const RPC_WIDTH_MAX: u16 = 64;
 /// Width of the keys and their values on five servers.
 const STORE_WIDTH: u16 = 38;
-/// Columns that a headline takes besides its text: a gap, and a space on each side.
-const HEADLINE_PADDING: usize = 3;
 
 /// The number of servers, as a height.
 fn server_count(view: &View<'_>) -> u16 {
@@ -58,16 +52,17 @@ fn logs_height(view: &View<'_>, layout: &Layout) -> u16 {
 /// Whether the headline offers the zoomed logs, because a conflict's commands do not fit.
 pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     let table = Rect { height: logs_height(view, layout) - 1, ..layout.area };
-    view.shows_presenter(layout)
-        && !view.ui.logs_only
-        && view.ui.shown_answers().is_none()
-        && logs::offers_zoom(view, TableKind::Presenter, table)
+    match view.ui.scene.shown {
+        Some(Scene::Overview) => logs::offers_zoom(view, TableKind::Presenter, table),
+        Some(Scene::Repair) => logs::offers_zoom(view, TableKind::Repair, table),
+        Some(Scene::Election) | None => false,
+    }
 }
 
 /// Draws the whole window except for the footer.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     if view.ui.shown_answers().is_some() {
-        super::panes::draw(view, layout, buffer);
+        panes::draw(view, layout, buffer);
         return;
     }
     let area = Rect { height: layout.area.height - layout.footer.height, ..layout.area };
@@ -77,9 +72,45 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     let (headline, rest) = split_top(area, 1);
     draw_headline(view, offers_zoom(view, layout), headline, buffer);
-    let (logs_area, below) = split_top(rest, logs_height(view, layout));
+    match view.ui.scene.shown {
+        _ if view.ui.zoom => panes::draw(view, layout, buffer),
+        Some(Scene::Election) => {
+            let text_width =
+                (rest.width * 2 / 5).clamp(RPC_WIDTH_MIN, RPC_WIDTH_MAX).min(rest.width / 2);
+            let (ring, text) = split_left(rest, rest.width - text_width);
+            (network::PANE.draw)(view, ring, buffer);
+            draw_scene_text(view, layout, split_top(text, text.height / 8).1, buffer);
+        }
+        Some(Scene::Repair) => {
+            let height = logs::repair::draw(view, rest, buffer);
+            draw_scene_text(view, layout, split_top(rest, height).1, buffer);
+        }
+        Some(Scene::Overview) | None => draw_overview(view, layout, rest, buffer),
+    }
+}
+
+/// Draws the text beside the ring or below the logs. While a line is typed, its completions take precedence.
+fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) {
+    if let Some(prompt) = &view.ui.prompt {
+        if !prompt.candidates().is_empty() {
+            wipe(layout.completions, buffer);
+        }
+        return;
+    }
+    let area = area.inner(Margin::new(1, 0));
+    for (row, line) in (0..area.height).zip(fit_lines(text_lines(view, area), area.height)) {
+        Pen::on(buffer, area, row, view.theme).line(&line);
+    }
+}
+
+fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) {
+    let (logs_area, below) = split_top(area, logs_height(view, layout));
     logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
-    let (client_line, below) = split_top(below, 1);
+    let (mut client_line, below) = split_top(below, 1);
+    let has_deleted_entries = logs::draw_deleted_entries(view, logs_area, client_line, buffer);
+    if has_deleted_entries {
+        client_line = Rect::ZERO;
+    }
     let network_width = network_width(view, layout, below);
     let (pane, width) = if view.ui.stores {
         (Pane::Store, network_width.max(STORE_WIDTH))
@@ -157,218 +188,4 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     ];
     let text = words::first_that_fits(wordings, area.width);
     Pen::on(buffer, area, 0, view.theme).text(&text, view.theme.label());
-}
-
-/// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
-fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Buffer) {
-    let theme = view.theme;
-    let what_if = header::what_if_field(view, area.width);
-    let (area, right) = split_left(area, area.width - cells(what_if.width()));
-    Pen::on(buffer, right, 0, theme).line(&what_if);
-    let mut status = String::new();
-    if let Some(mode) = header::mode_name(view, area.width) {
-        let _ = write!(status, "{mode}  ");
-    }
-    if view.clock.is_slowed {
-        status.push_str("SLOW  ");
-    } else if view.ui.is_running {
-        status.push_str("clock running  ");
-    } else if view.simulation.page() == Some(Page::Introduction) {
-        status.push_str("n: next  ");
-    } else if view.has_gone_back() {
-        let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
-    }
-    if let Some(texts) = view.simulation.text_counts() {
-        let _ = write!(status, "{} of {} ", texts.told, texts.all);
-    }
-    if offers_zoom {
-        let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
-    }
-    let mut status_with_clock = status.clone();
-    if area.width >= WIDTH_FOR_CLOCK
-        && let Some(clock) = lecture_clock(view)
-    {
-        status_with_clock.push_str(&clock);
-    }
-    // Shorten the wording first, then drop the clock, and only then say less about the candidates.
-    let wordings = candidates::wordings(view);
-    let mut candidacies = wordings.iter().map(String::as_str);
-    let longest = candidacies.next();
-    let mut parts = headlines(view, WordingLength::Full, longest);
-    if !headlines_fit(&parts, &status_with_clock, area.width) {
-        parts = headlines(view, WordingLength::Short, longest);
-    }
-    for shorter in candidacies {
-        if headlines_fit(&parts, &status, area.width) {
-            break;
-        }
-        parts = headlines(view, WordingLength::Short, Some(shorter));
-    }
-    if headlines_fit(&parts, &status_with_clock, area.width) {
-        status = status_with_clock;
-    }
-
-    let left = Rect { width: area.width.saturating_sub(columns(&status) + 1), ..area };
-    let mut pen = Pen::on(buffer, left, 0, theme);
-    for (text, style) in parts {
-        pen.skip(1).text(&format!(" {text} "), style);
-    }
-    Pen::on(buffer, area, 0, theme).go_to(left.width + 1).text(&status, theme.label());
-}
-
-fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> bool {
-    let widths = headlines.iter().map(|(text, _)| usize::from(columns(text)) + HEADLINE_PADDING);
-    widths.sum::<usize>() + usize::from(columns(status)) < usize::from(width)
-}
-
-/// Elapsed time and the current chapter's planned slot: ` 21 min, plan 17-22`. The audience sees it too, so it does not
-/// flag an overrun.
-fn lecture_clock(view: &View<'_>) -> Option<String> {
-    let minute = view.ui.minute.filter(|_| view.ui.preferences.shows_lecture_time)?;
-    let chapter = view.simulation.narrator().chapter()?;
-    let until = chapter.until.map_or(String::new(), |until| until.to_string());
-    Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum WordingLength {
-    Full,
-    Short,
-}
-
-fn headlines(
-    view: &View<'_>,
-    length: WordingLength,
-    candidacies: Option<&str>,
-) -> Vec<(String, Style)> {
-    let theme = view.theme;
-    let signs = theme.signs;
-    let term = |node: NodeView<'_>| node.hard_state().term;
-    let mut headlines = Vec::new();
-    for node in view.seen_nodes().filter(|node| view.server_status(*node) == ServerStatus::Leader) {
-        let text = format!("{} {} leads term {}", signs.leader, node.id(), term(node));
-        headlines.push((text, theme.solid(term(node)).bold()));
-    }
-    if headlines.is_empty() {
-        if let Some(term) = view.split_vote() {
-            headlines.push((format!("split vote in term {term}"), theme.ask()));
-        } else if let Some(text) = candidacies {
-            headlines.push((text.to_owned(), theme.ask()));
-        }
-    }
-    for node in view.seen_nodes() {
-        let id = node.id();
-        let text = match view.server_status(node) {
-            ServerStatus::Stale => format!("{} {id} is stale", signs.stale),
-            ServerStatus::Alone(_) if length == WordingLength::Short => {
-                format!("{} {id} {}", signs.stale, view.facts.reach_phrase(node))
-            }
-            ServerStatus::Alone(_) => {
-                let leads = format!("{} {id} leads term {}", signs.stale, term(node));
-                let count = format!("only {}", view.facts.reached(node));
-                format!("{leads}, but it {}", view.facts.reach.direction(id).phrase(count))
-            }
-            ServerStatus::Paused if view.cluster.leader() == Some(id) => {
-                format!("{} {id} is {}", signs.stale, view.cluster.paused_word())
-            }
-            _ => continue,
-        };
-        headlines.push((text, theme.tint(term(node)).bold()));
-    }
-    if headlines.is_empty() {
-        let text = match view.playing_as {
-            Some(role_play) => format!("you are {}", role_play.server),
-            None => "no leader".to_owned(),
-        };
-        headlines.push((text, theme.loud().bold()));
-    }
-    headlines
-}
-
-/// Whether an event is a vote, a refused vote or a turning point. Commits are left to the text that follows.
-fn is_decisive(event: &ClusterEvent) -> bool {
-    let is_vote =
-        matches!(event.fact, Fact::Node(Event::VoteGranted { .. } | Event::VoteDenied { .. }));
-    let is_commit = matches!(event.fact, Fact::Node(Event::Commit { .. }));
-    is_vote || (is_turning_point(event) && !is_commit)
-}
-
-/// Fits the lines into `height` rows. Drops blank lines first, then joins the overflow into the last row, where the pen
-/// truncates it.
-fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<'static>> {
-    let height = usize::from(height);
-    if lines.len() > height {
-        lines.retain(|line| line.width() > 0);
-    }
-    if lines.len() > height && height > 0 {
-        let overflow = lines.split_off(height - 1);
-        let texts: Vec<_> = overflow.iter().map(Line::to_string).collect();
-        lines.push(Line::styled(texts.join(" "), overflow[0].style));
-    }
-    lines
-}
-
-/// The play's text and the RPC of the last step, or else the latest event and its reason.
-fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    let is_at_text = view.simulation.is_at_text();
-    if let Some(report) = view.stepped_rpc() {
-        let mut lines = if is_at_text { page_lines(view, area) } else { Vec::new() };
-        let size = Size::new(area.width, area.height.saturating_sub(cells(lines.len())));
-        if is_at_text {
-            // `fit_lines` drops this line if there is no room for it.
-            lines.push(Line::default());
-        }
-        lines.extend(fitting_rpc_lines(report, view.theme, size));
-        return lines;
-    }
-    if is_at_text {
-        return page_lines(view, area);
-    }
-    let mut lines = Vec::new();
-    if view.simulation.page() == Some(Page::LeftStory) {
-        lines = page_lines(view, area);
-        lines.push(Line::default());
-    }
-    let mut add_paragraph = |text: &str, style: Style| {
-        lines.extend(wrap(text, area.width).into_iter().map(|line| Line::styled(line, style)));
-    };
-
-    // During the animation to a text there is time only for decisive events. The text gives the reasons.
-    let is_animating = view.simulation.page().is_some_and(Page::is_animation);
-    let newest = if is_animating {
-        view.simulation.newest_in_playback(|event| is_decisive(event) && view.may_show(event))
-    } else {
-        view.simulation
-            .feed()
-            .newest_first()
-            .find(|event| is_worth_showing(event) && view.may_show(event))
-    };
-    let emphasis = view.theme.loud();
-    // Describe a recent deletion instead of the newest event, which would only be the end of the same log repair.
-    if let [deletion, details @ ..] = &view.deletion_sentences()[..] {
-        add_paragraph(deletion, emphasis.bold());
-        add_paragraph(&details.join(" "), view.theme.text());
-        return lines;
-    }
-    match newest {
-        Some(event) => {
-            add_paragraph(
-                &words::event_sentence(view.simulation, event, Wording::ONE),
-                emphasis.bold(),
-            );
-            if !is_animating {
-                let form = view.simulation.form_of_user_reason(event);
-                if let Some(reason) = form.without_cause(view.simulation.explain(event).reason()) {
-                    add_paragraph(&reason, view.theme.text());
-                }
-                for sentence in now::presenter_sentences(view) {
-                    add_paragraph(&sentence, emphasis);
-                }
-            }
-        }
-        None if is_animating => add_paragraph("Watch what happens.", emphasis),
-        None if view.simulation.is_busy() => {}
-        None => add_paragraph("space: watch it happen", emphasis),
-    }
-    lines
 }

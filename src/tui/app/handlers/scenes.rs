@@ -1,0 +1,118 @@
+//! Chooses the presenter view's scene from what the user steps through.
+//!
+//! A scene stays until the other one is needed. An election is shown only while there is no leader, and a repair only while
+//! there is one, so late messages of either kind cannot make the picture flicker.
+
+use crate::raft::ids::NodeId;
+use crate::raft::node::Event;
+use crate::raft::node::event::AppendDenial;
+use crate::raft::transport::MessageKind;
+use crate::sim::cluster::NodeView;
+use crate::tui::state::{App, Scene};
+use crate::tui::view_model::View;
+use crate::tui::view_model::subject::FrameSubject;
+
+impl App {
+    /// Decides the scene of the next frame. The frame's layout and subject must be known.
+    pub(in crate::tui::app) fn refresh_scene(&mut self) {
+        self.ui.scene.shown = None;
+        if !self.ui.presents {
+            return;
+        }
+        let view = self.view();
+        let mut scene = self.ui.scene;
+        let here = self.simulation.history().here();
+        let has_moved = scene.decided_at != Some(here);
+        // A play's pages point at the ring and the logs in turn.
+        let is_in_play =
+            self.simulation.narrator().has_texts() && !self.simulation.narrator().is_saved_run();
+        if self.ui.is_running || self.simulation.is_live() || is_in_play {
+            scene.automatic = Scene::Overview;
+        } else if !self.simulation.has_requested_work() {
+            scene.decided_at = Some(here);
+            if is_about_open_election(&view) {
+                scene.automatic = Scene::Election;
+            } else if let Some(follower) = follower_under_repair(&view).filter(|_| has_moved) {
+                scene.show_repair_of(follower);
+            } else if has_moved && view.subject().is_none() && is_over(scene.automatic, &view) {
+                scene.automatic = Scene::Overview;
+            }
+        }
+        let selected = view.selected().id();
+        let has_selected_another = scene.last_selected.replace(selected) != Some(selected);
+        if has_selected_another && view.facts.leader.is_some_and(|leader| leader.id() != selected) {
+            scene.follower = Some(selected);
+        }
+        let has_scenes = view.shows_presenter(&self.layout)
+            && !(self.ui.zoom || self.ui.logs_only)
+            && self.ui.shown_answers().is_none();
+        // Only the overview has a place for the stores.
+        let wanted =
+            if self.ui.stores { Scene::Overview } else { scene.chosen.unwrap_or(scene.automatic) };
+        scene.shown = has_scenes.then_some(wanted);
+        self.ui.scene = scene;
+    }
+
+    /// Shows the logs while the user follows a server whose log differs from the leader's.
+    pub(super) fn show_log_of_followed_server(&mut self) {
+        let view = self.view();
+        let server = view.selected();
+        if current_leader(&view).is_some_and(|leader| leader.log().last() != server.log().last()) {
+            self.ui.scene.show_repair_of(server.id());
+        }
+    }
+
+    pub(super) fn choose_next_scene(&mut self) {
+        self.ui.scene.choose_next();
+        self.ui.show_stores(false);
+        (self.ui.zoom, self.ui.logs_only) = (false, false);
+        self.ui.say(match self.ui.scene.chosen {
+            Some(Scene::Election) => "the ring stays: v shows the logs",
+            Some(Scene::Repair) => "the logs stay: v shows the overview",
+            Some(Scene::Overview) => "the overview stays: v lets the picture follow your steps",
+            None => "the picture follows your steps: v keeps one",
+        });
+    }
+}
+
+/// The leader, unless a server has moved on to a higher term.
+fn current_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
+    view.facts.leader.filter(|leader| !view.facts.is_stale_leader(*leader))
+}
+
+/// Whether the frame is about a vote, and no server has won yet.
+fn is_about_open_election(view: &View<'_>) -> bool {
+    use MessageKind::{PreVote, PreVoteReply, Vote, VoteReply};
+    let is_vote = |kind| matches!(kind, Vote | VoteReply | PreVote | PreVoteReply);
+    let is_about_vote = match view.subject() {
+        Some(FrameSubject::Message(message)) => is_vote(message.flight.envelope.message.kind()),
+        Some(FrameSubject::Step(_)) => view.first_candidate().is_some(),
+        _ => false,
+    };
+    is_about_vote && current_leader(view).is_none()
+}
+
+/// The follower whose log the frame's message repairs.
+fn follower_under_repair(view: &View<'_>) -> Option<NodeId> {
+    let message = view.subject_message()?;
+    let leader = current_leader(view)?.id();
+    let envelope = &message.flight.envelope;
+    let follower = if envelope.from == leader { envelope.to } else { envelope.from };
+    let repairs = |decision| match decision {
+        Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
+        Event::Truncated { .. } | Event::BackedOff { .. } => true,
+        _ => false,
+    };
+    let is_repair =
+        view.topics().is_repair(message.flight.number) || message.decisions().any(repairs);
+    (message.requester() == leader && is_repair).then_some(follower)
+}
+
+/// Whether the work that a scene shows is finished.
+fn is_over(scene: Scene, view: &View<'_>) -> bool {
+    match scene {
+        Scene::Election => current_leader(view).is_some(),
+        Scene::Repair => view.server_in_repair().is_none() && !view.has_fresh_deletion(),
+        Scene::Overview => true,
+    }
+}

@@ -1,0 +1,207 @@
+//! The presenter view's picture of a log repair: the leader's log right above a follower's, and between them the append
+//! and the verdict of its check. One line sums up the other servers.
+
+use super::grid::{Grid, Outline};
+use super::outline::first_indexes;
+use super::style::TableKind;
+use super::table::Table;
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::node::event::words::entries;
+use crate::raft::text::join_with;
+use crate::raft::transport::Message;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::first_difference;
+use crate::tui::state::layout::split_top;
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::View;
+use crate::tui::view_model::log_check::next_index_move;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use std::ops::RangeInclusive;
+
+/// From this height on, a blank line follows the headline.
+const HEIGHT_FOR_MARGIN: u16 = 22;
+
+/// The leader and the follower that the picture is about. `None` if there are no such two, or they may not be shown.
+pub(super) fn pair<'a>(view: &View<'a>) -> Option<[NodeView<'a>; 2]> {
+    let leader = view.facts.leader.filter(|_| view.shows().viewpoint.is_none())?;
+    let preferred = [view.ui.scene.follower, view.server_in_repair()].into_iter().flatten();
+    let mut followers =
+        preferred.filter_map(|id| view.cluster.node(id)).chain(view.cluster.nodes());
+    Some([leader, followers.find(|node| node.id() != leader.id())?])
+}
+
+/// Narrows the outline of all logs to these two, and puts the entries of the frame's message first.
+pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outline) -> Outline {
+    let [leader, follower] = pair;
+    let follower_end = follower.log().last_index();
+    let deleted = view.deletion(follower).map(|it| it.first.index..=it.last);
+    let conflict = first_difference(follower.log(), leader.log()).map(|first| first..=follower_end);
+    let conflict = deleted.or(conflict);
+    let compared = view.comparison().and_then(|it| it.marked_index(follower.id()));
+    // In a deletion, the entries that are gone matter more than the one that has matched.
+    let (before, after) =
+        if view.deletion(follower).is_some() { (None, compared) } else { (compared, None) };
+    let stressed = before.into_iter().chain(conflict.iter().flat_map(first_indexes)).chain(after);
+    let newest = leader.log().last_index().max(Index::FIRST);
+    let last = conflict.as_ref().map_or(follower_end, |it| *it.end()).max(follower_end).max(newest);
+    Outline {
+        last,
+        newest,
+        stressed: stressed.chain(sent_entries(view, pair).iter().flat_map(first_indexes)).collect(),
+        marked: Vec::from_iter(compared),
+        log_ends: vec![follower_end, newest],
+        favours_writes: true,
+        conflict,
+        ..all_logs
+    }
+}
+
+/// The entries of the append that the frame is about, if it goes from this leader to this follower.
+fn sent_entries(
+    view: &View<'_>,
+    [leader, follower]: [NodeView<'_>; 2],
+) -> Option<RangeInclusive<Index>> {
+    let envelope = &view.subject_message()?.flight.envelope;
+    let Message::AppendEntries(append) = &envelope.message else { return None };
+    let is_on_link = (envelope.from, envelope.to) == (leader.id(), follower.id());
+    let is_current = is_on_link && envelope.term == leader.hard_state().term;
+    let last = Index(append.prev.index.0 + append.entries.len() as u64);
+    (is_current && !append.entries.is_empty()).then(|| append.prev.index.next()..=last)
+}
+
+/// Draws the picture at the top of `area`, and returns its height, including a blank line below it.
+pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
+    let Some(pair) = pair(view) else {
+        let height = (2 + cells(view.server_rows())).min(area.height);
+        super::draw_untitled(view, TableKind::LogsOnly, Rect { height, ..area }, buffer);
+        return height + 1;
+    };
+    let (_, rest) = split_top(area, u16::from(area.height >= HEIGHT_FOR_MARGIN));
+    let (marker_line, rest) = split_top(rest, 1);
+    let table = Table::new(view, TableKind::Repair, rest);
+    table.draw(view, buffer);
+    draw_next_index(view, pair, &table.grid, table.split(marker_line)[1], buffer);
+
+    let (_, between) = split_top(rest, 1 + table.style.shape.height);
+    let [_, between, _] = table.split(between);
+    draw_append(view, pair, &table.grid, between, buffer);
+    draw_verdict(view, pair[1].id(), &table.grid, split_top(between, 1).1, buffer);
+
+    let (_, below) = split_top(rest, 1 + 2 * table.style.lines);
+    let summary = wrap(&summary(view, pair, &table.grid), below.width.saturating_sub(2));
+    for (row, line) in (0..below.height).zip(&summary) {
+        Pen::on(buffer, below, row, view.theme).skip(1).text(line, view.theme.text());
+    }
+    below.y - area.y + cells(summary.len()) + 1
+}
+
+/// Draws the leader's nextIndex for the follower above its column, and how the last rejection has moved it.
+fn draw_next_index(
+    view: &View<'_>,
+    [leader, follower]: [NodeView<'_>; 2],
+    grid: &Grid,
+    line: Rect,
+    buffer: &mut Buffer,
+) {
+    let Some(progress) = leader.progress(follower.id()).filter(|_| view.shows().explanations)
+    else {
+        return;
+    };
+    let theme = view.theme;
+    let name = format!("{}'s nextIndex for {}:", leader.id(), follower.id());
+    let (index, text, style) = match next_index_move(view, leader.id(), follower.id()) {
+        Some(moved) => (moved.to, format!("{name} {}", moved.text(theme)), theme.loud().bold()),
+        None => (progress.next_index, format!("{name} {}", progress.next_index), theme.text()),
+    };
+    let x = grid.column(index).map_or(grid.end_of(index), |column| column.x + 1);
+    draw_at_column((if theme.is_ascii() { 'v' } else { '▼' }, &text, style), x, view, line, buffer);
+}
+
+/// Draws a bracket below the leader's entries that the append carries.
+fn draw_append(
+    view: &View<'_>,
+    pair: [NodeView<'_>; 2],
+    grid: &Grid,
+    line: Rect,
+    buffer: &mut Buffer,
+) {
+    let Some(sent) = sent_entries(view, pair) else { return };
+    let theme = view.theme;
+    let is_lost = view.subject_message().is_some_and(|message| message.is_lost());
+    let (outcome, style) =
+        if is_lost { (", lost", theme.lost().bold()) } else { ("", theme.loud()) };
+    let label = format!(" append {}{outcome} ", entries(*sent.start(), *sent.end()));
+    let start = grid.column(*sent.start()).map_or(grid.end_of(*sent.start()), |column| column.x);
+    let width = grid.end_of(*sent.end()).saturating_sub(start);
+    let [left, bar, right] =
+        if theme.is_ascii() { ['\\', '_', '/'] } else { ['╰', '─', '╯'] };
+    let mut pen = Pen::on(buffer, line, 0, theme);
+    if width >= 2 {
+        pen.go_to(start).symbol(left, style).repeat(bar, width - 2, style).symbol(right, style);
+    }
+    let label_width = columns(&label);
+    let x = match width.checked_sub(label_width + 2) {
+        Some(spare) => start + 1 + spare / 2,
+        None if start + width + label_width <= line.width => start + width,
+        None => start.saturating_sub(label_width),
+    };
+    Pen::on(buffer, line, 0, theme).go_to(x).text(&label, style);
+}
+
+fn draw_verdict(view: &View<'_>, follower: NodeId, grid: &Grid, line: Rect, buffer: &mut Buffer) {
+    let Some(comparison) = view.comparison() else { return };
+    let Some((sign, text, style)) = comparison.verdict_at_column(follower, view.theme) else {
+        return;
+    };
+    let column = comparison.marked_index(follower).and_then(|index| grid.column(index));
+    draw_at_column((sign, &text, style), column.map_or(0, |it| it.x + 1), view, line, buffer);
+}
+
+/// Draws a sign at `x`, and its text after it, or before it if there is no room.
+fn draw_at_column(
+    (sign, text, style): (char, &str, Style),
+    x: u16,
+    view: &View<'_>,
+    line: Rect,
+    buffer: &mut Buffer,
+) {
+    let x = x.min(line.width.saturating_sub(1));
+    let width = columns(text) + 1;
+    let mut pen = Pen::on(buffer, line, 0, view.theme);
+    if x + width >= line.width && width <= x {
+        pen.go_to(x - width).text(&format!("{text} {sign}"), style);
+    } else {
+        pen.go_to(x).text(&format!("{sign} {text}"), style);
+    }
+}
+
+/// Says how the other servers' logs compare with the leader's, after naming any deleted commands that have no room.
+fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) -> String {
+    let mut sentences = Vec::new();
+    if let Some(deletion) = view.deletion(follower)
+        && grid.hidden_count(deletion.last) > grid.hidden_count(deletion.first.index.prev())
+    {
+        sentences.push(format!("{} {} {}.", follower.id(), deletion.verb(), deletion.described()));
+    }
+    let others = view.cluster.nodes().filter(|it| ![leader.id(), follower.id()].contains(&it.id()));
+    let (same, different): (Vec<_>, Vec<_>) = others.partition(|it| has_same_log(*it, leader));
+    let name = leader.id();
+    for (servers, comparison) in [(same, "the same log as"), (different, "a different log from")] {
+        if !servers.is_empty() {
+            let names = join_with("and", servers.iter().map(|it| it.id()));
+            let verb = if servers.len() == 1 { "has" } else { "have" };
+            sentences.push(format!("{names} {verb} {comparison} {name}."));
+        }
+    }
+    sentences.join(" ")
+}
+
+/// With a rule off, two logs can end in the same entry and still differ in what it holds.
+fn has_same_log(one: NodeView<'_>, other: NodeView<'_>) -> bool {
+    let last = one.log().last();
+    let entries = [one, other].map(|node| node.log().entry(last.index));
+    last == other.log().last() && (entries.contains(&None) || entries[0] == entries[1])
+}

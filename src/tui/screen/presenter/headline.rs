@@ -1,0 +1,153 @@
+//! The first line of the presenter view: who leads, or how the election stands, and where the run is.
+
+use crate::session::Page;
+use crate::sim::cluster::NodeView;
+use crate::tui::cluster_panes::now::offers::ZOOM_LABEL;
+use crate::tui::screen::bars::{candidates, header};
+use crate::tui::state::Scene;
+use crate::tui::state::layout::split_left;
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::{ServerStatus, View};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use std::fmt::Write;
+
+/// From this width on, the headline includes the lecture clock.
+const WIDTH_FOR_CLOCK: u16 = 72;
+
+/// Columns that a headline takes besides its text: a gap, and a space on each side.
+const HEADLINE_PADDING: usize = 3;
+
+/// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
+pub(super) fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let what_if = header::what_if_field(view, area.width);
+    let (area, right) = split_left(area, area.width - cells(what_if.width()));
+    Pen::on(buffer, right, 0, theme).line(&what_if);
+    let mut status = String::new();
+    if let Some(mode) = header::mode_name(view, area.width) {
+        let _ = write!(status, "{mode}  ");
+    }
+    if view.clock.is_slowed {
+        status.push_str("SLOW  ");
+    } else if view.ui.is_running {
+        status.push_str("clock running  ");
+    } else if view.simulation.page() == Some(Page::Introduction) {
+        status.push_str("n: next  ");
+    } else if view.has_gone_back() {
+        let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
+    }
+    if view.ui.scene.shown == Some(Scene::Election)
+        && view.shows().majority
+        && let Some(tally) = view.first_candidate().and_then(|it| view.facts.votes(it))
+    {
+        let _ = write!(status, "{} votes win ", tally.needed());
+    }
+    if let Some(texts) = view.simulation.text_counts() {
+        let _ = write!(status, "{} of {} ", texts.told, texts.all);
+    }
+    if offers_zoom {
+        let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
+    }
+    let mut status_with_clock = status.clone();
+    if area.width >= WIDTH_FOR_CLOCK
+        && let Some(clock) = lecture_clock(view)
+    {
+        status_with_clock.push_str(&clock);
+    }
+    // Shorten the wording first, then drop the clock, and only then say less about the candidates.
+    let wordings = candidates::wordings(view);
+    let mut candidacies = wordings.iter().map(String::as_str);
+    let longest = candidacies.next();
+    let mut parts = headlines(view, WordingLength::Full, longest);
+    if !headlines_fit(&parts, &status_with_clock, area.width) {
+        parts = headlines(view, WordingLength::Short, longest);
+    }
+    for shorter in candidacies {
+        if headlines_fit(&parts, &status, area.width) {
+            break;
+        }
+        parts = headlines(view, WordingLength::Short, Some(shorter));
+    }
+    if headlines_fit(&parts, &status_with_clock, area.width) {
+        status = status_with_clock;
+    }
+
+    let left = Rect { width: area.width.saturating_sub(columns(&status) + 1), ..area };
+    let mut pen = Pen::on(buffer, left, 0, theme);
+    for (text, style) in parts {
+        pen.skip(1).text(&format!(" {text} "), style);
+    }
+    Pen::on(buffer, area, 0, theme).go_to(left.width + 1).text(&status, theme.label());
+}
+
+fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> bool {
+    let widths = headlines.iter().map(|(text, _)| usize::from(columns(text)) + HEADLINE_PADDING);
+    widths.sum::<usize>() + usize::from(columns(status)) < usize::from(width)
+}
+
+/// Elapsed time and the current chapter's planned slot: ` 21 min, plan 17-22`. The audience sees it too, so it does not
+/// flag an overrun.
+fn lecture_clock(view: &View<'_>) -> Option<String> {
+    let minute = view.ui.minute.filter(|_| view.ui.preferences.shows_lecture_time)?;
+    let chapter = view.simulation.narrator().chapter()?;
+    let until = chapter.until.map_or(String::new(), |until| until.to_string());
+    Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WordingLength {
+    Full,
+    Short,
+}
+
+fn headlines(
+    view: &View<'_>,
+    length: WordingLength,
+    candidacies: Option<&str>,
+) -> Vec<(String, Style)> {
+    let theme = view.theme;
+    let signs = theme.signs;
+    let term = |node: NodeView<'_>| node.hard_state().term;
+    let mut headlines = Vec::new();
+    for node in view.seen_nodes().filter(|node| view.server_status(*node) == ServerStatus::Leader) {
+        let text = format!("{} {} leads term {}", signs.leader, node.id(), term(node));
+        headlines.push((text, theme.solid(term(node)).bold()));
+    }
+    if headlines.is_empty() {
+        if let Some(term) = view.split_vote() {
+            headlines.push((format!("split vote in term {term}"), theme.ask()));
+        } else if let Some(text) = candidacies {
+            headlines.push((text.to_owned(), theme.ask()));
+        }
+    }
+    for node in view.seen_nodes() {
+        let id = node.id();
+        let text = match view.server_status(node) {
+            ServerStatus::Stale => format!("{} {id} is stale", signs.stale),
+            ServerStatus::Alone(_) if length == WordingLength::Short => {
+                format!("{} {id} {}", signs.stale, view.facts.reach_phrase(node))
+            }
+            ServerStatus::Alone(_) => {
+                let leads = format!("{} {id} leads term {}", signs.stale, term(node));
+                let count = format!("only {}", view.facts.reached(node));
+                format!("{leads}, but it {}", view.facts.reach.direction(id).phrase(count))
+            }
+            ServerStatus::Paused if view.cluster.leader() == Some(id) => {
+                format!("{} {id} is {}", signs.stale, view.cluster.paused_word())
+            }
+            _ => continue,
+        };
+        headlines.push((text, theme.tint(term(node)).bold()));
+    }
+    if headlines.is_empty() {
+        let text = match view.playing_as {
+            Some(role_play) => format!("you are {}", role_play.server),
+            None => "no leader".to_owned(),
+        };
+        headlines.push((text, theme.loud().bold()));
+    }
+    headlines
+}

@@ -1,0 +1,235 @@
+//! The presenter view gives its space to the ring for an election, and to two logs for a repair.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::node::Role;
+use granary::rng::{Purpose, Rng};
+use granary::tui::ui::Ui;
+
+const SIZES: [(u16, u16); 3] = [(80, 24), (120, 30), (200, 50)];
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Scene {
+    Overview,
+    Election,
+    Repair,
+}
+
+fn scene(window: &mut TestWindow) -> Scene {
+    let shown = window.shown();
+    let top: Vec<_> = shown.lines().take(4).collect();
+    if top[2].contains("role") && top[2].contains("term") {
+        // Without a leader, the repair scene has all logs, but never their stores or timers.
+        if top[2].contains("timer") || top[2].contains("next") {
+            Scene::Overview
+        } else {
+            Scene::Repair
+        }
+    } else if top.iter().any(|line| line.contains("nextIndex for")) {
+        Scene::Repair
+    } else {
+        Scene::Election
+    }
+}
+
+/// s1 has `lost` from term 1, which the others have replaced. s3 leads term 3, and can reach s1 again.
+fn diverged(servers: u64, lost: &[&str]) -> TestWindow {
+    let mut window = after(servers, "elect s1; settle; submit Exam=Monday; settle; isolate s1");
+    for command in lost {
+        window.keys("1").line(&format!("submit s1 {command}; flush"));
+    }
+    window.line(
+        "elect s2; flush; tick 4; submit s2 Room=Cellar; tick 4; submit s2 snack=pretzel; tick 4",
+    );
+    window.line("elect s3; flush; tick 4; heal");
+    window
+}
+
+fn column_of(window: &mut TestWindow, words: &str) -> u16 {
+    window.position_of(words).0
+}
+
+#[test]
+fn an_election_gives_every_card_its_term_and_last_entry() {
+    for (servers, (width, height), has_colors) in cases() {
+        let history = "elect s1; settle; submit City=Oslo; settle; crash s1";
+        let mut window = after(servers, history).sized(width, height);
+        if !has_colors {
+            window = window.without_colors();
+        }
+        window.keys("V 3 t e");
+        let shown = window.shown();
+        assert_eq!(scene(&mut window), Scene::Election, "{shown}");
+        let ring: Vec<String> = shown
+            .lines()
+            .skip(1)
+            .map(|line| line.chars().take(usize::from(width) * 7 / 10).collect())
+            .collect();
+        let count = |texts: &[&str]| {
+            texts.iter().map(|text| ring.concat().matches(text).count()).sum::<usize>() as u64
+        };
+        assert_eq!(count(&["#2 t1", "#2 term 1", "#2, term 1"]), servers, "{shown}");
+        for server in 1..=servers {
+            let has_term = |line: &String| {
+                line.split(&format!(" s{server} "))
+                    .skip(1)
+                    .any(|rest| rest.trim_start().starts_with('t'))
+            };
+            assert!(ring.iter().any(has_term), "s{server}:\n{shown}");
+        }
+        window.sees("RequestVote").sees("voted s3").sees(&format!("{} votes win", servers / 2 + 1));
+    }
+}
+
+fn cases() -> impl Iterator<Item = (u64, (u16, u16), bool)> {
+    (3..=9).flat_map(|servers| {
+        SIZES.into_iter().flat_map(move |size| [true, false].map(|colors| (servers, size, colors)))
+    })
+}
+
+#[test]
+fn cards_name_no_last_entry_while_all_logs_are_empty() {
+    let mut window = after(7, "tick");
+    window.keys("V 6 t e").sees("CANDIDATE").misses("empty log").misses("#0").misses("store");
+}
+
+#[test]
+fn a_repair_shows_the_commands_that_are_compared_deleted_and_sent() {
+    for (servers, (width, height), has_colors) in cases() {
+        let mut window = diverged(servers, &["Room=Attic", "quiz=never"]).sized(width, height);
+        if !has_colors {
+            window = window.without_colors();
+        }
+        window.keys("V 1 J");
+        assert_eq!(scene(&mut window), Scene::Repair, "{}", window.shown());
+        window.press_until("J", |it| {
+            it.app.view().selected().log().last().term.0 == 1 && rejects_by_term(it)
+        });
+        window.sees("Room=Attic").sees("quiz=never").sees("Room=Cellar").sees("snack=pretzel");
+        window.sees("nextIndex for s1: 6 → 5");
+        let compared = column_of(&mut window, "#4");
+        assert_eq!(column_of(&mut window, "≠"), compared, "{}", window.shown());
+        assert_eq!(column_of(&mut window, "▼"), column_of(&mut window, "#5"));
+
+        window.keys("J").sees("s1 deleted these").sees("nextIndex for s1: 5 → 3");
+        let deleted = window.row("deleted these");
+        assert!(deleted.contains("Room=Attic") && deleted.contains("quiz=never"), "{deleted}");
+        assert_eq!(column_of(&mut window, "= both"), column_of(&mut window, "#2"));
+        window.sees("the same log as s3.").misses("follow s1").misses("skipped");
+    }
+}
+
+fn rejects_by_term(window: &TestWindow) -> bool {
+    granary::tui::sheets::screen_reader_text(&window.app.view()).contains("#4 has term 1, not 2")
+}
+
+#[test]
+fn a_long_deletion_names_the_commands_that_have_no_room() {
+    let lost: Vec<_> = (1..=30).map(|number| format!("Draft{number}=Never")).collect();
+    let mut window = diverged(3, &lost.iter().map(String::as_str).collect::<Vec<_>>());
+    window.keys("V 1").press_until("J", |it| it.app.view().selected().log().last().term.0 == 3);
+    window.sees("Draft1=Never").sees("Draft2=Never").sees("(#3-32)");
+}
+
+#[test]
+fn the_ordinary_window_gives_its_room_to_the_compared_commands() {
+    let mut window = diverged(5, &["Room=Attic", "quiz=never"]);
+    window.keys("1").press_until("J", rejects_by_term);
+    assert!(window.row("s1").contains("quiz=never"), "{}", window.shown());
+    window.sees("nextIndex 6 → 5");
+}
+
+#[test]
+fn following_a_server_that_only_lags_shows_the_logs() {
+    let mut window = after(4, "elect s2; settle; crash s4; submit Tea=Green; tick 6; restart s4");
+    window.keys("V 4 J").sees("Tea=Green").sees("s1 and s3 have the same log as s2.");
+}
+
+#[test]
+fn the_clock_restores_the_overview_unless_the_user_has_chosen_a_scene() {
+    let mut window = after(5, "tick");
+    assert_eq!(scene(window.keys("V 2 t e")), Scene::Election);
+    assert_eq!(scene(window.keys("space")), Scene::Overview);
+    assert_eq!(scene(window.keys("space v")), Scene::Election);
+    window.keys("space").pass_ticks(40);
+    assert_eq!(scene(&mut window), Scene::Election);
+
+    let mut restored = Ui::default();
+    restored.restore_focus(&window.app.ui.focus_words(), 0);
+    assert!(restored.focus_words().contains("scene=election"));
+
+    assert_eq!(scene(window.keys("space v")), Scene::Repair);
+    assert_eq!(scene(window.keys("v 3 t e e")), Scene::Overview);
+    assert_eq!(scene(window.keys("v")), Scene::Election);
+}
+
+/// The scene may come back to an earlier one only if the leader has changed meanwhile.
+#[test]
+fn the_scene_does_not_flicker_and_stands_still_while_the_clock_runs() {
+    let mut seen = Vec::new();
+    for seed in 0..21 {
+        let mut rng = Rng::new(seed, Purpose::Network, 0, 0);
+        let servers = 3 + seed % 7;
+        let mut window = diverged(servers, &["a=Lost", "b=Gone"]);
+        window.keys("V");
+        if seed % 3 > 0 {
+            window.keys(&format!("{} t {} t", rng.range(1..=servers), rng.range(1..=servers)));
+        }
+        let (mut scenes, mut leaders) = (Vec::new(), Vec::new());
+        for _ in 0..60 {
+            let key = ["e", "e", "e", "J", &rng.range(1..=servers).to_string()].map(str::to_owned);
+            let current = scene(window.keys(&key[usize::try_from(rng.range(0..=4)).unwrap()]));
+            let state = window
+                .view()
+                .nodes()
+                .map(|it| (it.role() == Some(Role::Leader), it.hard_state().term));
+            let leadership = (
+                state.filter(|(leads, _)| *leads).collect::<Vec<_>>(),
+                window.app.view().last_term(),
+            );
+            if leaders != [leadership.clone()] {
+                leaders = vec![leadership];
+                scenes.clear();
+            }
+            let is_new = scenes.last() != Some(&current);
+            assert!(
+                !is_new || !scenes.contains(&current),
+                "seed {seed}: {scenes:?}\n{}",
+                window.shown()
+            );
+            scenes.push(current);
+            seen.push(current);
+        }
+        window.keys("space");
+        for _ in 0..30 {
+            window.pass_ticks(1);
+            assert_eq!(scene(&mut window), Scene::Overview, "seed {seed}");
+        }
+    }
+    assert!(seen.contains(&Scene::Election) && seen.contains(&Scene::Repair));
+}
+
+#[test]
+fn a_play_keeps_the_overview_and_shows_deleted_entries() {
+    let play = "cluster 5\nelect s1\nsettle\nisolate s1\nsubmit s1 Pet=Cat\nflush\nelect s2\ntick 6\n\
+                note \"Before.\"\nheal\ntick 12\nnote \"After.\"\n";
+    let mut window = TestWindow::playing(play);
+    window.keys("V n n").sees("After.");
+    assert!(window.row("s1 deleted").contains("✗1 Pet=Cat"), "{}", window.shown());
+    assert_eq!(scene(window.keys("3 t e e")), Scene::Overview);
+}
+
+#[test]
+fn the_zoomed_logs_keep_the_calm_frame() {
+    let lost =
+        ["Assignment=Postponed", "Conference=Cancelled", "Laboratory=Renovated", "Library=Closed"];
+    let mut window = diverged(5, &lost);
+    window.keys("V").sees("[z]").keys("z").sees("Library=Closed").sees("s3 leads term 3");
+    window.misses("PAUSED").misses("? help").keys("z").sees("[z]");
+}
+
+#[test]
+fn the_presenter_view_does_not_coach() {
+    let mut window = after(5, "tick");
+    window.keys("1 t 4 t").sees("then <").keys("V s E").misses("then <").misses("Press s");
+}
