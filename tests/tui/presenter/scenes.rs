@@ -3,7 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::node::Role;
-use granary::rng::{Purpose, Rng};
+use granary::rng::{Purpose, SeededRng};
 use granary::tui::ui::Ui;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 30), (200, 50)];
@@ -18,9 +18,9 @@ enum Scene {
 fn scene(window: &mut TestWindow) -> Scene {
     let shown = window.shown();
     let top: Vec<_> = shown.lines().take(4).collect();
-    if top[2].contains("role") && top[2].contains("term") {
+    if top[2].contains(" role ") {
         // Without a leader, the repair scene has all logs, but never their stores or timers.
-        if top[2].contains("timer") || top[2].contains("next") {
+        if top[2].contains("timer") || top[2].contains("next") || top[2].contains("store") {
             Scene::Overview
         } else {
             Scene::Repair
@@ -77,7 +77,11 @@ fn an_election_gives_every_card_its_term_and_last_entry() {
             };
             assert!(ring.iter().any(has_term), "s{server}:\n{shown}");
         }
-        window.sees("RequestVote").sees("voted s3").sees(&format!("{} votes win", servers / 2 + 1));
+        window
+            .keys("e")
+            .sees("RequestVote")
+            .sees("voted s3")
+            .sees(&format!("{} votes win", servers / 2 + 1));
     }
 }
 
@@ -100,27 +104,32 @@ fn a_repair_shows_the_commands_that_are_compared_deleted_and_sent() {
         if !has_colors {
             window = window.without_colors();
         }
-        window.keys("V 1 J");
-        assert_eq!(scene(&mut window), Scene::Repair, "{}", window.shown());
-        window.press_until("J", |it| {
-            it.app.view().selected().log().last().term.0 == 1 && rejects_by_term(it)
+        window.keys("V 1");
+        let mut has_rejected = false;
+        window.press_until("J", |window| {
+            let shown = window.shown();
+            let Some(index) = number_after("prevLogIndex ", &shown) else { return false };
+            assert_eq!(scene(window), Scene::Repair, "{shown}");
+            window.sees("Room=Attic").sees("quiz=never").sees("Room=Cellar").sees("snack=pretzel");
+            let is_rejection = shown.contains("success false");
+            let verdict = column_of(window, if is_rejection { "≠" } else { "= both" });
+            assert_eq!(verdict, column_of(window, &format!("#{index}")), "{shown}");
+            if has_rejected {
+                window.sees(&format!("→ {}", index + 1));
+                assert_eq!(column_of(window, "▼"), column_of(window, &format!("#{}", index + 1)));
+            }
+            has_rejected |= is_rejection;
+            !is_rejection
         });
-        window.sees("Room=Attic").sees("quiz=never").sees("Room=Cellar").sees("snack=pretzel");
-        window.sees("nextIndex for s1: 6 → 5");
-        let compared = column_of(&mut window, "#4");
-        assert_eq!(column_of(&mut window, "≠"), compared, "{}", window.shown());
-        assert_eq!(column_of(&mut window, "▼"), column_of(&mut window, "#5"));
-
-        window.keys("J").sees("s1 deleted these").sees("nextIndex for s1: 5 → 3");
+        assert!(has_rejected);
         let deleted = window.row("deleted these");
         assert!(deleted.contains("Room=Attic") && deleted.contains("quiz=never"), "{deleted}");
-        assert_eq!(column_of(&mut window, "= both"), column_of(&mut window, "#2"));
         window.sees("the same log as s3.").misses("follow s1").misses("skipped");
     }
 }
 
-fn rejects_by_term(window: &TestWindow) -> bool {
-    granary::tui::sheets::screen_reader_text(&window.app.view()).contains("#4 has term 1, not 2")
+fn number_after(words: &str, text: &str) -> Option<u64> {
+    text.split_once(words)?.1.split_whitespace().next()?.trim_end_matches(',').parse().ok()
 }
 
 #[test]
@@ -133,10 +142,14 @@ fn a_long_deletion_names_the_commands_that_have_no_room() {
 
 #[test]
 fn the_ordinary_window_gives_its_room_to_the_compared_commands() {
-    let mut window = diverged(5, &["Room=Attic", "quiz=never"]);
-    window.keys("1").press_until("J", rejects_by_term);
+    let mut window = TestWindow::of(5);
+    window.keys("1 t s s s s s s c exam=monday Enter s s s s s s");
+    window.keys("i c room=attic Enter c quiz=never Enter s s 2 t s s s s s s");
+    window
+        .keys("c room=cellar Enter c snack=pretzel Enter s s s s s s 3 t s s s s s s s s H 1 J J");
     assert!(window.row("s1").contains("quiz=never"), "{}", window.shown());
-    window.sees("nextIndex 6 → 5");
+    window.sees("room=cellar").sees("nextIndex 6 → 5");
+    window.keys("J").sees("✗1 room=attic").sees("✗1 quiz=never");
 }
 
 #[test]
@@ -168,7 +181,7 @@ fn the_clock_restores_the_overview_unless_the_user_has_chosen_a_scene() {
 fn the_scene_does_not_flicker_and_stands_still_while_the_clock_runs() {
     let mut seen = Vec::new();
     for seed in 0..21 {
-        let mut rng = Rng::new(seed, Purpose::Network, 0, 0);
+        let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
         let servers = 3 + seed % 7;
         let mut window = diverged(servers, &["a=Lost", "b=Gone"]);
         window.keys("V");
@@ -211,11 +224,16 @@ fn the_scene_does_not_flicker_and_stands_still_while_the_clock_runs() {
 
 #[test]
 fn a_play_keeps_the_overview_and_shows_deleted_entries() {
-    let play = "cluster 5\nelect s1\nsettle\nisolate s1\nsubmit s1 Pet=Cat\nflush\nelect s2\ntick 6\n\
+    let play = "cluster 5\nelect s1\nsettle\nisolate s1\nsubmit s1 Pet=Siamese\nsubmit s1 Car=Electric\nflush\nelect s2\ntick 6\n\
                 note \"Before.\"\nheal\ntick 12\nnote \"After.\"\n";
     let mut window = TestWindow::playing(play);
     window.keys("V n n").sees("After.");
-    assert!(window.row("s1 deleted").contains("✗1 Pet=Cat"), "{}", window.shown());
+    let deleted = window.row("s1 deleted");
+    assert!(
+        deleted.contains("Pet=Siamese") && deleted.contains("Car=Electric"),
+        "{}",
+        window.shown()
+    );
     assert_eq!(scene(window.keys("3 t e e")), Scene::Overview);
 }
 
@@ -231,5 +249,5 @@ fn the_zoomed_logs_keep_the_calm_frame() {
 #[test]
 fn the_presenter_view_does_not_coach() {
     let mut window = after(5, "tick");
-    window.keys("1 t 4 t").sees("then <").keys("V s E").misses("then <").misses("Press s");
+    window.keys("V 1 t 4 t").misses("For a split vote").keys("V").sees("For a split vote");
 }

@@ -2,6 +2,7 @@
 
 use super::entry_text::cell_text;
 use super::grid::{Form, Grid};
+use super::style::TableKind;
 use super::table::Table;
 use crate::raft::ids::Index;
 use crate::raft::node::event::words::nodes;
@@ -37,10 +38,36 @@ pub(super) fn draw_below(
     }
 }
 
-/// The deletion to draw below a table that has only one line per server: the selected server's, or else the first.
-pub(super) fn for_line_below_table<'a>(view: &View<'a>) -> Option<Deletion<'a>> {
-    let with_commands = view.deletions().filter(|it| !it.is_loss() && it.commands(1).is_some());
-    with_commands.min_by_key(|it| !view.is_selected(it.server))
+/// The deletion to draw below a table with one line per server, because its note has no room for the commands. Prefers
+/// the selected server's. In the ordinary window, that line is taken only while the frame is about a message.
+pub(super) fn for_line_below_table<'a>(view: &View<'a>, table: &Table<'_>) -> Option<Deletion<'a>> {
+    let has_line = table.style.kind == TableKind::Presenter
+        || (table.style.kind == TableKind::Panes && view.subject_message().is_some());
+    let is_unnamed = |it: &Deletion<'_>| {
+        let has_column =
+            table.grid.column(it.first.index).is_some_and(|it| it.form == Form::Expanded);
+        has_column
+            && !it.is_loss()
+            && it.commands(1).is_some()
+            && !table.notes.names_deleted_commands(it.server)
+    };
+    let deletions = view.deletions().filter(|_| has_line && table.style.lines == 1);
+    deletions.filter(is_unnamed).min_by_key(|it| !view.is_selected(it.server))
+}
+
+/// Draws the entries of [`for_line_below_table`] at their columns. Returns whether there are any.
+pub(super) fn draw_below_table(
+    view: &View<'_>,
+    table: &Table<'_>,
+    line: Rect,
+    buffer: &mut Buffer,
+) -> bool {
+    let Some(deletion) = for_line_below_table(view, table) else { return false };
+    let [servers, logs, _] = table.split(line);
+    let label = format!("{} {} {} ", deletion.server, deletion.verb(), old_range(view, deletion));
+    Pen::on(buffer, servers, 0, view.theme).right(&label, servers.width, view.theme.lost().bold());
+    draw_below(view, deletion, table, logs, buffer);
+    true
 }
 
 /// Returns the label for the entries that [`draw_below`] draws, and its position. Returns `None` if it fits neither after

@@ -151,9 +151,8 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     } else {
         table.notes.has_unexplained_deletion()
     };
-    let is_drawn_below = table.style.kind == TableKind::Presenter
-        && deleted::for_line_below_table(view).is_some()
-        && view.deletions().count() == 1;
+    let is_drawn_below =
+        deleted::for_line_below_table(view, table).is_some() && view.deletions().count() == 1;
     if needs_label && !is_drawn_below {
         let mut line = padded(deleted::caption(view, width), theme.lost().bold())?;
         if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(width)))

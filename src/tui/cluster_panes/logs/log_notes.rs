@@ -386,6 +386,13 @@ impl LogNotes {
         self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
     }
 
+    /// Whether a server's note says which commands it has deleted. The last two wordings have only the indexes.
+    pub(super) fn names_deleted_commands(&self, server: NodeId) -> bool {
+        self.deletions().any(|(note, text)| {
+            note.server == server && note.wordings.iter().rev().skip(2).any(|it| Some(it) == text)
+        })
+    }
+
     /// Whether a server's note reaches beyond a Logs pane of this width.
     pub(super) fn overflows(&self, server: NodeId, width: u16) -> bool {
         self.placed.get(&server).is_some_and(|note| note.x + columns(&note.text) > width)

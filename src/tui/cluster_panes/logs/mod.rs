@@ -190,6 +190,9 @@ pub(crate) fn draw_panes(
     }
     let table = Table::new(view, TableKind::Panes, inner);
     table.draw(view, buffer);
+    let has_deleted_entries =
+        line_below.is_some_and(|line| deleted::draw_below_table(view, &table, line, buffer));
+    let line_below = line_below.filter(|_| !has_deleted_entries);
     let caption_line = line_below.filter(|_| caption_replaces_client_line(view, area.width));
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
     draw_edges(view, &table, area, buffer);
@@ -224,31 +227,18 @@ fn draw_edges(view: &View<'_>, table: &Table<'_>, area: Rect, buffer: &mut Buffe
     }
 }
 
-/// Draws the table without titles, below a line for its caption.
-pub(crate) fn draw_untitled(view: &View<'_>, kind: TableKind, area: Rect, buffer: &mut Buffer) {
+/// Draws the table without titles, below a line for its caption. Returns whether deleted entries have taken `line_below`.
+pub(crate) fn draw_untitled(
+    view: &View<'_>,
+    kind: TableKind,
+    area: Rect,
+    line_below: Rect,
+    buffer: &mut Buffer,
+) -> bool {
     let table = Table::new(view, kind, below_heading(area));
     Pen::on(buffer, area, 0, view.theme).line(&log_heading::top_line(view, &table, area.width));
     table.draw(view, buffer);
-}
-
-/// If the presenter view's table in `area` has no spare lines, draws a server's deleted entries into `line`, each at its
-/// column. Returns whether it did.
-pub(crate) fn draw_deleted_entries(
-    view: &View<'_>,
-    area: Rect,
-    line: Rect,
-    buffer: &mut Buffer,
-) -> bool {
-    let Some(deletion) = deleted::for_line_below_table(view) else { return false };
-    let table = Table::new(view, TableKind::Presenter, below_heading(area));
-    if table.style.lines > 1 {
-        return false;
-    }
-    let [servers, logs, _] = table.split(line);
-    let label = format!("{} {} ", deletion.server, deletion.verb());
-    Pen::on(buffer, servers, 0, view.theme).right(&label, servers.width, view.theme.lost().bold());
-    deleted::draw_below(view, deletion, &table, logs, buffer);
-    true
+    deleted::draw_below_table(view, &table, line_below, buffer)
 }
 
 /// Whether the table in `area` has no room for a conflict's commands, so that the screen should offer the zoom.

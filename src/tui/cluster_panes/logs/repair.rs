@@ -76,7 +76,13 @@ fn sent_entries(
 pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     let Some(pair) = pair(view) else {
         let height = (2 + cells(view.server_rows())).min(area.height);
-        super::draw_untitled(view, TableKind::LogsOnly, Rect { height, ..area }, buffer);
+        super::draw_untitled(
+            view,
+            TableKind::LogsOnly,
+            Rect { height, ..area },
+            Rect::ZERO,
+            buffer,
+        );
         return height + 1;
     };
     let (_, rest) = split_top(area, u16::from(area.height >= HEIGHT_FOR_MARGIN));

@@ -67,7 +67,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     let area = Rect { height: layout.area.height - layout.footer.height, ..layout.area };
     if view.shows_only_logs() {
-        logs::draw_untitled(view, TableKind::LogsOnly, area, buffer);
+        logs::draw_untitled(view, TableKind::LogsOnly, area, Rect::ZERO, buffer);
         return;
     }
     let (headline, rest) = split_top(area, 1);
@@ -105,9 +105,9 @@ fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Bu
 
 fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) {
     let (logs_area, below) = split_top(area, logs_height(view, layout));
-    logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (mut client_line, below) = split_top(below, 1);
-    let has_deleted_entries = logs::draw_deleted_entries(view, logs_area, client_line, buffer);
+    let has_deleted_entries =
+        logs::draw_untitled(view, TableKind::Presenter, logs_area, client_line, buffer);
     if has_deleted_entries {
         client_line = Rect::ZERO;
     }
