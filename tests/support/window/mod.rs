@@ -99,6 +99,13 @@ impl TestWindow {
         self
     }
 
+    /// Chooses the overview as the presenter view's scene, as `v` does, but without a message.
+    pub fn keep_overview(&mut self) -> &mut Self {
+        let words = self.app.ui.focus_words().replacen(' ', " scene=overview ", 1);
+        self.app.ui.restore_focus(&words, self.app.now);
+        self
+    }
+
     pub fn view(&self) -> ClusterView<'_> {
         self.app.simulation.view()
     }

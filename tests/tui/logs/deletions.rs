@@ -45,7 +45,10 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
                 let shown = window.keys(keys).shown();
                 let table: Vec<_> = shown.lines().take(if height < 50 { 5 } else { 6 }).collect();
                 let is_labelled = |line: &&str| line.contains("deleted") || line.contains("gone");
-                assert!(table.iter().any(is_labelled), "{shown}");
+                // If the rows have no room for the commands, the entries are drawn on the line below them.
+                let has_entries =
+                    |line: &str| line.contains("s1 deleted old #2-3 ") && line.contains("y=6");
+                assert!(table.iter().any(is_labelled) || shown.lines().any(has_entries), "{shown}");
             }
         }
     }

@@ -127,7 +127,9 @@ fn every_index_is_shown_and_the_conflict_gets_its_commands_first() {
         let mut conflict = Conflict::random(seed, 0);
         let expanded = conflict.expanded();
         let shown = conflict.window.shown();
-        let mut order = conflict.positions.clone().chain([conflict.logs[1].len() - 1]);
+        // A no-op at the end waits for the writes before it.
+        let newest = Some(conflict.logs[1].len() - 1).filter(|it| conflict.logs[1][*it] != "no-op");
+        let mut order = conflict.positions.clone().chain(newest);
         let Some(missing) = order.find(|position| !expanded[*position]) else { continue };
         let earlier = *conflict.positions.start()..missing.min(conflict.positions.end() + 1);
         let is_in_order = (0..expanded.len()).all(|it| expanded[it] == earlier.contains(&it));
@@ -164,9 +166,16 @@ fn a_long_log_folds_only_its_agreed_beginning() {
 
 #[test]
 fn nothing_moves_during_a_repair() {
+    let mut still_count = 0;
     for seed in seeds() {
         let mut conflict = Conflict::random(seed, if seed % 5 == 0 { 60 } else { 0 });
         let [_, before] = conflict.rows();
+        // A conflicting command that is hidden gets room while a message is about it.
+        let stale_commands = &conflict.logs[0][conflict.positions.clone()];
+        let shown = conflict.window.keep_overview().shown();
+        let stale_row = conflict.window.row("s1");
+        let may_move = stale_commands.iter().any(|it| stale_row.matches(it.as_str()).count() == 0)
+            || shown.contains("full logs");
         let mut window = conflict.window;
         if seed % 2 == 0 {
             window = window.without_colors();
@@ -187,7 +196,7 @@ fn nothing_moves_during_a_repair() {
                     && new.get(end + 1).is_some_and(|it| it.is_alphabetic())
                     && new[end..].contains(&'=');
                 assert!(
-                    (before[0].x..=end).all(is_kept) && !has_new_command,
+                    may_move || ((before[0].x..=end).all(is_kept) && !has_new_command),
                     "seed {seed}:\n{first_frame}\n{}",
                     window.shown()
                 );
@@ -200,8 +209,12 @@ fn nothing_moves_during_a_repair() {
         assert_eq!(cells(&mut window, server), before, "seed {seed}:\n{first_frame}\n{shown}");
         let is_in_servers =
             |line: &str| line.starts_with("   ") && line.find("deleted").is_some_and(|x| x < 20);
-        assert!(shown.contains("deleted") && !shown.lines().any(is_in_servers), "{shown}");
+        // The line below the table has no server beside it, so it names one.
+        let mut rows = shown.lines().filter(|line| !line.trim_start().starts_with("s1 deleted"));
+        assert!(shown.contains("deleted") && !rows.any(is_in_servers), "{shown}");
+        still_count += usize::from(!may_move);
     }
+    assert!(still_count * 4 >= seeds().count(), "only {still_count} runs had to stay still");
 }
 
 #[test]

@@ -44,12 +44,14 @@ fn the_offered_key_shows_every_command_at_every_step_of_the_repair() {
             let mut window = conflict(servers, agreed_count, commands);
             window.keys(view);
             for keys in ["", "H 1", "J", "J", "J", "e", "e"] {
-                let before = window.keys(keys).position_of("role");
+                let table =
+                    |window: &mut TestWindow| window.shown().lines().take(8).collect::<String>();
+                let before = table(window.keys(keys));
                 press_offer(&mut window);
                 for command in commands {
                     window.sees(command);
                 }
-                assert_eq!(window.keys("z").position_of("role"), before);
+                assert_eq!(table(window.keys("z")), before);
             }
         }
     }
@@ -118,7 +120,9 @@ fn the_presenter_view_gives_the_room_of_the_store_to_commands_that_need_it() {
         let row = window.misses(OFFER).row("s5");
         ["soup=leek", "fish=cod"].map(|it| row.split_once(it).map(|it| it.0.chars().count()))
     };
-    let before = places(window.keys("V").sees("cake=lemon").sees("pie=apple").sees("jam=plum"));
+    let before = places(
+        window.keys("V").keep_overview().sees("cake=lemon").sees("pie=apple").sees("jam=plum"),
+    );
     assert!(!before.contains(&None), "{}", window.shown());
     window.keys("H 1").press_until("e", |window| {
         assert_eq!(places(window), before, "{}", window.shown());

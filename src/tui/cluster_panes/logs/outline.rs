@@ -5,7 +5,7 @@
 use super::entries::distinct_entries_at;
 use super::entry_cell::CellShape;
 use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
-use super::grid::{Grid, Outline, Widths};
+use super::grid::{Form, Grid, Outline, Widths};
 use super::repair;
 use super::snapshot_box::SNAPSHOT_LABEL_WIDTH;
 use super::style::{TableKind, TableStyle};
@@ -73,7 +73,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     let conflict = conflict(view);
     let outline = Outline {
         favours_writes: conflict.is_some() && !view.shows().steady_layout,
-        stressed: stressed(view, conflict.as_ref()),
+        stressed: Vec::new(),
         last: log_ends.last().copied().unwrap_or_default(),
         newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
         only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
@@ -164,7 +164,16 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
     };
     let has_write = &|index| entries_at(index).iter().any(|entry| entry.payload != Payload::Noop);
     let widths = Widths { pane, compact: style.shape.compact_width(), command, has_write, notes };
-    let grid = outline.grid(&widths);
+    let mut grid = outline.grid(&widths);
+    // The columns move only if a command that the message is about would be hidden.
+    if outline.stressed.is_empty() {
+        let stressed = stressed(view, outline.conflict.as_ref());
+        let is_expanded = |index| grid.column(index).is_some_and(|it| it.form == Form::Expanded);
+        if stressed.iter().any(|&index| has_write(index) && !is_expanded(index)) {
+            outline.stressed = stressed;
+            grid = outline.grid(&widths);
+        }
+    }
     // Long logs scroll to a compared entry only if it would be hidden.
     match view.comparison().map(|comparison| comparison.index) {
         Some(index) if index > Index::ZERO && grid.column(index).is_none() => {

@@ -84,6 +84,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         Some(Scene::Repair) => {
             let height = logs::repair::draw(view, rest, buffer);
             draw_scene_text(view, layout, split_top(rest, height).1, buffer);
+            if !footer::has_message(view, area.width) {
+                draw_offers(view, layout.footer, buffer);
+            }
         }
         Some(Scene::Overview) | None => draw_overview(view, layout, rest, buffer),
     }
@@ -148,12 +151,16 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
     let top = u16::from(cells(lines.len()) < text.height);
     if spare_lines > 0 && top + cells(lines.len()) < text.height {
         draw_chapter(view, layout.footer, buffer);
-        if let Some(offers) = now::presenter_offers(view, area.width - 1) {
-            Pen::on(buffer, layout.footer, 0, view.theme).skip(1).line(&offers);
-        }
+        draw_offers(view, layout.footer, buffer);
     }
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);
+    }
+}
+
+fn draw_offers(view: &View<'_>, footer: Rect, buffer: &mut Buffer) {
+    if let Some(offers) = now::presenter_offers(view, footer.width - 1) {
+        Pen::on(buffer, footer, 0, view.theme).skip(1).line(&offers);
     }
 }
 
