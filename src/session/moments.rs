@@ -9,7 +9,7 @@ use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::{Action, EventId};
 use crate::sim::follow;
 use crate::sim::history::travel::Stop;
-use crate::sim::history::{BranchId, History, Moment, Remark, TravelError};
+use crate::sim::history::{BranchId, History, Moment, Remark, ReturnMark, TravelError};
 use crate::sim::play::verbs::instruction_text;
 use thiserror::Error;
 
@@ -215,6 +215,56 @@ impl Simulation {
     #[doc(hidden)]
     pub fn mark(&mut self, name: &str) {
         self.history.remark(Remark::Name(name.into()));
+    }
+
+    /// Makes the current moment the one that [`Self::return_to_mark`] goes to.
+    pub(crate) fn set_return_mark(&mut self) {
+        let here = self.history.here();
+        let path_end =
+            if self.replays_known_path() { self.history.end_of(here.branch) } else { here };
+        let play_position = self.story.position();
+        let mark = ReturnMark { steps: here.steps, path_end, play_position };
+        self.history.set_return_mark(Some(mark));
+    }
+
+    pub(crate) fn forget_return_mark(&mut self) {
+        self.history.set_return_mark(None);
+    }
+
+    /// Whether [`Self::return_to_mark`] would change nothing.
+    pub(crate) fn is_at_return_mark(&self) -> bool {
+        let branch = self.history.here().branch;
+        self.history.return_mark().is_some_and(|mark| {
+            self.history.is_at(mark.moment())
+                && self.story.position() == mark.play_position
+                && (follow::is_replay(self.view())
+                    || self.history.branch_ending_at(mark.path_end) == Some(branch))
+        })
+    }
+
+    /// Goes to the marked moment and page. Whatever was done since the mark was made stays on other branches.
+    pub(crate) fn return_to_mark(&mut self) -> Result<(), TravelError> {
+        let mark = self.history.return_mark().ok_or(TravelError::NoSuchMoment)?;
+        self.go_to(mark.moment())?;
+        // What server processes have done since then is not an experiment, so it still lies ahead.
+        if !follow::is_replay(self.view()) {
+            self.go_to_path(mark.steps, mark.path_end)?;
+        }
+        self.story.return_to_position(mark.play_position, &self.history);
+        self.recompute_story_exit();
+        Ok(())
+    }
+
+    /// Goes to a step count on a branch that ends at `end`. Starts such a branch if there is none.
+    pub(super) fn go_to_path(&mut self, steps: u64, end: Moment) -> Result<(), TravelError> {
+        let branch = if let Some(branch) = self.history.branch_ending_at(end) {
+            branch
+        } else {
+            self.go_to(end)?;
+            self.fork();
+            self.history.here().branch
+        };
+        self.go_to(Moment { branch, steps })
     }
 
     /// Stops the pending work, lets `go` move through the history, and updates what depends on the moment.

@@ -74,6 +74,7 @@ pub(crate) fn has_user_work(simulation: &Simulation) -> bool {
     let marks: BTreeSet<_> = simulation.narrator().mark_names().collect();
     let mut remarks = simulation.history.remarks().iter();
     simulation.player.has_user_work
+        || simulation.history.return_mark().is_some()
         || simulation.attempt().is_some_and(|attempt| attempt.claims_impossible())
         || remarks
             .any(|(_, remark)| matches!(remark, Remark::Name(name) if !marks.contains(&**name)))

@@ -25,7 +25,7 @@
 use super::folding::split_large_count;
 use super::repeating;
 use super::saving::{savable, saved_statement};
-use super::session_line::{FIRST_STATEMENT, Here, SessionLine};
+use super::session_line::{FIRST_STATEMENT, Here, SavedMark, SessionLine};
 use crate::raft::text::visible;
 use crate::session::given_state;
 use crate::session::simulation::Simulation;
@@ -346,6 +346,9 @@ impl SessionWriter {
         if simulation.attempt().is_some_and(|attempt| attempt.claims_impossible()) {
             self.write_line(SessionLine::Impossible);
         }
+        if let Some(mark) = self.saved_mark(history) {
+            self.write_line(SessionLine::ReturnMark(mark));
+        }
         let position = simulation.story.position();
         let lost_count = simulation.feed().lost().len();
         let line = if is_unfinished {
@@ -360,6 +363,20 @@ impl SessionWriter {
             }
         };
         self.write_line(SessionLine::Here(line));
+    }
+
+    /// `None` if there is no mark, or if it is within an instruction in progress, whose steps have no numbers yet.
+    fn saved_mark(&self, history: &History) -> Option<SavedMark> {
+        let mark = history.return_mark()?;
+        let number = |moment: Moment| match moment.steps {
+            0 => Some(0),
+            _ => self.numbers.number(moment, history.tree()),
+        };
+        Some(SavedMark {
+            step: number(mark.moment())?,
+            end_step: number(mark.path_end)?,
+            play_position: mark.play_position,
+        })
     }
 
     /// The number of the step that leads to a moment; 0 for the start.

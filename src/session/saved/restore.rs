@@ -6,14 +6,14 @@
 use super::journal::StepNumbers;
 use super::old_session::{self, whole_lines};
 use super::saving::END_OF_TICK;
-use super::session_line::{FIRST_STATEMENT, Here, SessionLine};
+use super::session_line::{FIRST_STATEMENT, Here, SavedMark, SessionLine};
 use crate::session::opening::{OpenError, Opening, SLICE_STEPS};
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use crate::sim::cluster::Action;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Logs;
-use crate::sim::history::Moment;
+use crate::sim::history::{Moment, ReturnMark};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::print::with_raw_characters;
 use crate::sim::play::statement::{Instruction, Statement, TEXT_BYTES_MAX};
@@ -42,6 +42,7 @@ pub(in crate::session) struct SessionReplay {
     /// The last step of a narrated saved run.
     narrated_end: Option<u64>,
     claims_impossible: bool,
+    return_mark: Option<SavedMark>,
     saved_at: Option<Here>,
     focus: Option<String>,
 }
@@ -155,6 +156,7 @@ impl SessionReplay {
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),
             SessionLine::Impossible => self.claims_impossible = true,
+            SessionLine::ReturnMark(mark) => self.return_mark = Some(mark),
             SessionLine::Here(here) => self.saved_at = Some(here),
             SessionLine::BackTo(step) => {
                 let moment = self.numbers.moment(step).ok_or(OpenError::Otherwise)?;
@@ -198,10 +200,22 @@ impl SessionReplay {
         Ok(())
     }
 
+    /// `None` if the session has no mark, or if its numbers do not fit the statements, as after an edit by hand.
+    fn restored_mark(&self, simulation: &Simulation) -> Option<ReturnMark> {
+        let SavedMark { step, end_step, play_position } = self.return_mark?;
+        let moment = self.numbers.moment(step)?;
+        let path_end = self.numbers.moment(end_step)?;
+        let is_on_path = moment.steps <= path_end.steps
+            && simulation.history.tree().passes(path_end.branch, moment);
+        is_on_path.then_some(ReturnMark { steps: moment.steps, path_end, play_position })
+    }
+
     /// Goes to the moment at which the user quit.
     fn finish(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         // Restore the focus only now, because the window overwrites it at every frame during the replay.
         simulation.saved_focus = self.focus.take().unwrap_or_default();
+        let return_mark = self.restored_mark(simulation);
+        simulation.history.set_return_mark(return_mark);
         let Some(here) = self.saved_at.take() else {
             return Ok(());
         };
@@ -209,14 +223,19 @@ impl SessionReplay {
         let all_lost = simulation.reports.feed.lost();
         let older_count = all_lost.len().saturating_sub(here.lost_count);
         let lost: VecDeque<_> = all_lost.skip(older_count).cloned().collect();
-        let branch = self.numbers.moment(here.end_step).ok_or(OpenError::Otherwise)?.branch;
+        let end = self.numbers.moment(here.end_step).ok_or(OpenError::Otherwise)?;
         let steps = self.numbers.moment(here.step).ok_or(OpenError::Otherwise)?.steps;
-        let moment = Moment { branch, steps };
+        let moment = Moment { steps, ..end };
         let was_saved_mid_instruction = here.end_step == 0;
         if here.is_start() {
             simulation.start_over();
         } else if !was_saved_mid_instruction && simulation.history.here() != moment {
             simulation.go_to(moment).map_err(OpenError::Lost)?;
+        }
+        let has_later_steps = simulation.history.tree().len(end.branch) > end.steps;
+        // A return to the mark starts a branch that has no statement yet, so the replay has not created it.
+        if return_mark.is_some() && !was_saved_mid_instruction && has_later_steps {
+            simulation.go_to_path(steps, end).map_err(OpenError::Lost)?;
         }
         simulation.reports.feed.set_lost(lost);
         let ends = self.started_over_at.iter().filter_map(|end| self.numbers.moment(*end));

@@ -43,12 +43,21 @@ pub(super) enum SessionLine<'a> {
     NarratedEnd(u64),
     /// The student says that the current task cannot be done.
     Impossible,
+    ReturnMark(SavedMark),
     Here(Here),
     /// The window's focus.
     Focus(&'a str),
     Statement(&'a str),
     /// A data line that this version does not understand.
     Unknown,
+}
+
+/// A [`ReturnMark`](crate::sim::history::ReturnMark), with the numbers of the steps that lead to its moments.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SavedMark {
+    pub(super) step: u64,
+    pub(super) end_step: u64,
+    pub(super) play_position: usize,
 }
 
 /// The moment at which the session was saved.
@@ -94,6 +103,9 @@ impl fmt::Display for SessionLine<'_> {
             Self::StartedOver(step) => write!(f, "{DATA_PREFIX}left {step}"),
             Self::NarratedEnd(step) => write!(f, "{DATA_PREFIX}retold {step}"),
             Self::Impossible => write!(f, "{DATA_PREFIX}impossible"),
+            Self::ReturnMark(SavedMark { step, end_step, play_position }) => {
+                write!(f, "{DATA_PREFIX}return {step} {end_step} {play_position}")
+            }
             Self::Here(Here { step, end_step, hash, position, lost_count }) => {
                 write!(f, "{DATA_PREFIX}here {step} {end_step} {hash:016x} {position} {lost_count}")
             }
@@ -136,6 +148,11 @@ impl<'a> SessionLine<'a> {
             "left" => Self::StartedOver(number(words.next())?),
             "retold" => Self::NarratedEnd(number(words.next())?),
             "impossible" => Self::Impossible,
+            "return" => Self::ReturnMark(SavedMark {
+                step: number(words.next())?,
+                end_step: number(words.next())?,
+                play_position: number(words.next())?,
+            }),
             "here" => Self::Here(Here {
                 step: number(words.next())?,
                 end_step: number(words.next())?,

@@ -150,6 +150,16 @@ impl Story {
         }
     }
 
+    /// Sets the position if it is still on the way to the history's current moment. It may not be if the play was run
+    /// again on another branch.
+    pub(super) fn return_to_position(&mut self, position: usize, history: &History) {
+        if self.moment(position).is_some_and(|moment| history.has_passed(moment)) {
+            self.position = position;
+        } else {
+            self.follow(history);
+        }
+    }
+
     /// Updates the position to match the history's current moment. Several positions can share a moment, for example
     /// after a `back`. Then this prefers the last one that is not beyond the old position.
     pub(super) fn follow(&mut self, history: &History) {

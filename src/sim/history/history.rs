@@ -32,6 +32,7 @@ pub struct History {
     pub(super) remarks: Vec<(Moment, Remark)>,
     /// The moments from which the run was started over, oldest first.
     pub(super) started_over_at: Vec<Moment>,
+    return_mark: Option<ReturnMark>,
     /// The value of [`ClusterView::work`] when the last keyframe was taken.
     pub(super) work_at_keyframe: u64,
     /// Whether the history lacks the run's first steps.
@@ -46,6 +47,24 @@ pub enum Remark {
     Note(Arc<str>),
     /// The loaded play had completed this many statements at this moment.
     Played(usize),
+}
+
+/// The moment that the user has marked last, in order to try something and come back.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct ReturnMark {
+    /// The step count of the moment, on the path to `path_end`.
+    pub(crate) steps: u64,
+    /// The end of the steps that lay ahead when the mark was made, or else the moment itself. Going forward from the mark
+    /// replays these steps and no others.
+    pub(crate) path_end: Moment,
+    /// How many statements of the open play were done. Several pages can share a moment.
+    pub(crate) play_position: usize,
+}
+
+impl ReturnMark {
+    pub(crate) fn moment(self) -> Moment {
+        Moment { steps: self.steps, ..self.path_end }
+    }
 }
 
 /// An instruction in progress.
@@ -77,6 +96,7 @@ impl History {
             in_progress: None,
             remarks: Vec::new(),
             started_over_at: Vec::new(),
+            return_mark: None,
         }
     }
 
@@ -311,6 +331,20 @@ impl History {
             }
         }
         marks.into_iter()
+    }
+
+    pub(crate) fn return_mark(&self) -> Option<ReturnMark> {
+        self.return_mark
+    }
+
+    pub(crate) fn set_return_mark(&mut self, mark: Option<ReturnMark>) {
+        self.return_mark = mark;
+    }
+
+    /// Returns a branch whose path ends at this moment, preferring the current one.
+    pub(crate) fn branch_ending_at(&self, end: Moment) -> Option<BranchId> {
+        let mut branches = std::iter::once(self.here.branch).chain(self.tree.branch_ids());
+        branches.find(|it| self.tree.len(*it) == end.steps && self.tree.passes(*it, end))
     }
 
     /// Whether a new branch would begin with this instruction.

@@ -18,6 +18,10 @@ pub(crate) struct LogPanes {
     pub(crate) has_original_run: bool,
     /// The edits of crashes and cuts that were made in this run, on any branch, oldest first.
     pub(crate) fault_edits: Vec<FaultEdit>,
+    /// How many of `fault_edits` were made before the user's latest mark.
+    edits_before_mark: usize,
+    /// Whether the user has been told that the next return goes past the mark.
+    pub(crate) has_warned_of_leaving_mark: bool,
     /// This run demonstrates an answer from the Answers pane of an earlier run.
     pub(crate) demonstrates_answer: bool,
 }
@@ -32,6 +36,18 @@ impl LogPanes {
     /// The last edit of crashes and cuts on the way to the present moment.
     pub(crate) fn last_fault_edit(&self, history: &History) -> Option<FaultEdit> {
         self.fault_edits.iter().rfind(|edit| history.has_passed(edit.after)).copied()
+    }
+
+    /// Like [`Self::last_fault_edit`], but only if that edit was made after the user's latest mark.
+    pub(crate) fn fault_edit_since_mark(&self, history: &History) -> Option<FaultEdit> {
+        let edits = &self.fault_edits[self.edits_before_mark..];
+        edits.iter().rfind(|edit| history.has_passed(edit.after)).copied()
+    }
+
+    /// Records that the user has marked a moment, which is now later than all edits.
+    pub(crate) fn note_mark(&mut self) {
+        self.edits_before_mark = self.fault_edits.len();
+        self.has_warned_of_leaving_mark = false;
     }
 
     pub(crate) fn is_editing(&self) -> bool {

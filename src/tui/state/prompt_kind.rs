@@ -33,7 +33,7 @@ impl LineKind {
             Self::Client => "client> ",
             Self::Groups => "groups, such as 12|345: ",
             Self::Search => "/",
-            Self::Mark => "name of this moment: ",
+            Self::Mark => "name of this moment (optional): ",
             Self::GoTo => "go to (a name or a tick): ",
             Self::Save => "save as: ",
             Self::Student => "save your hand-in; your name: ",

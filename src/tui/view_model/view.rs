@@ -172,6 +172,22 @@ impl<'a> View<'a> {
             || panes.last_fault_edit(self.simulation.history()).is_some()
     }
 
+    /// Whether the user has marked a moment of this run, to return to it.
+    pub(crate) fn has_return_mark(&self) -> bool {
+        self.simulation.history().return_mark().is_some()
+    }
+
+    /// Whether there is a mark or an edit to return from.
+    pub(crate) fn can_return(&self) -> bool {
+        self.has_return_mark() || self.can_leave_edit()
+    }
+
+    /// Whether the next return goes to the mark, because no edit has been made since.
+    pub(crate) fn returns_to_mark(&self) -> bool {
+        self.has_return_mark()
+            && self.ui.log_panes.fault_edit_since_mark(self.simulation.history()).is_none()
+    }
+
     /// Whether a server may be shown.
     pub fn sees(&self, node: NodeId) -> bool {
         self.playing_as.is_none_or(|role_play| role_play.server == node)

@@ -44,7 +44,7 @@ fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run
                 let mut pty = opened_to_panic(folder.path(), place, is_running);
                 pty.press("Y");
                 if place == "signals" {
-                    pty.wait_for("there is no edit to return from");
+                    pty.wait_for("there is nothing to return to");
                     pty.signal("WINCH");
                 }
                 assert_panic_is_handled(pty, folder.path());

@@ -108,7 +108,7 @@ fn edits_within_a_run_are_repeated_by_starting_over_and_left_one_by_one() {
     let later = moment(window.keys("s s"));
     assert_eq!(moment(window.keys("5 I down Enter s Y")), later);
     assert_eq!(moment(window.sees("Y returns").keys("Y")), original);
-    window.keys("Y").sees("there is no edit");
+    window.keys("Y").sees("there is nothing to return to");
     assert_eq!(window.keys("1 I down Enter s R").sees("R again").keys("R").view().now().0, 0);
 }
 

@@ -6,4 +6,5 @@ mod idle_time;
 mod motion;
 mod pace;
 mod pane;
+mod returning;
 mod travel;

@@ -15,7 +15,7 @@ use crate::tui::features::lesson::hand_in;
 use crate::tui::features::menu::draw::MenuAction;
 use crate::tui::features::prompt::plan::{self, Plan};
 use crate::tui::features::prompt::{self, new_cluster};
-use crate::tui::features::what_if::{answers, editor};
+use crate::tui::features::what_if::{answers, editor, returning};
 use crate::tui::features::{alarm, help, lesson_list, role_play, rules};
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, LoopRequest, Subject};
@@ -43,6 +43,7 @@ impl App {
             Plan::Logs(text) => answers::enter_logs(self, &text)?,
             Plan::Search(query) => self.start_text_search(&query)?,
             Plan::Mark(name) => self.mark(&name)?,
+            Plan::ReturnToMark => self.run_handler(returning::return_to_mark),
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
             Plan::Reload => self.request_reload()?,

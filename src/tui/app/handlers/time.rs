@@ -10,6 +10,7 @@ use crate::tui::features::{alarm, lesson};
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::toolkit::scroll::Motion;
+use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::{KeyResult, words};
 
 /// In the Why pane, Left or Right crosses the whole run in this many presses.
@@ -160,12 +161,19 @@ impl App {
         self.report_travel(result);
     }
 
-    /// Gives the current moment a name.
+    /// Marks the current moment as the one to return to, and names it unless `name` is empty.
     pub fn mark(&mut self, name: &str) -> Result<(), String> {
         let name = name.trim();
         check_mark_name(name)?;
-        self.simulation.mark(name);
-        self.ui.say(format!("this moment is now called {name}: ' returns to it"));
+        self.simulation.set_return_mark();
+        self.ui.log_panes.note_mark();
+        let key = self.view().keymap.key_name(BindingId::LeaveEdit);
+        if name.is_empty() {
+            self.ui.say(format!("this moment is marked: {key} returns to it"));
+        } else {
+            self.simulation.mark(name);
+            self.ui.say(format!("this moment is now called {name}: {key} or ' returns to it"));
+        }
         Ok(())
     }
 

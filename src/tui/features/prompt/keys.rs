@@ -40,7 +40,7 @@ pub(crate) const MARK: KeyBinding = row(
     &[char_key('m', |app| super::open_line(app, PromptKind::Mark, ""))],
     Always("mark"),
 )
-.help("name this moment")
+.help("mark this moment, so that Y returns to it; a name is optional")
 .keeps_walk()
 .verb("mark NAME");
 

@@ -35,7 +35,9 @@ pub(crate) enum Plan {
     AskForLogs,
     Logs(String),
     Search(String),
+    /// Marks this moment. The name may be empty.
     Mark(String),
+    ReturnToMark,
     StartChaos,
     StopChaos,
     Reload,
@@ -63,6 +65,7 @@ pub(crate) fn check_plan(app: &App, plan: &Plan) -> Result<(), String> {
             check_ready_for_line(app)?;
             check_destination(app, destination)
         }
+        Plan::ReturnToMark => check_ready_for_line(app),
         Plan::Window(command) => check_command_allowed(app, command),
         Plan::StartChaos => check_chaos(app),
         Plan::Reload => file_to_reload(app).map(drop),
@@ -147,7 +150,7 @@ impl Plan {
 }
 
 pub(crate) fn check_mark_name(name: &str) -> Result<(), String> {
-    if !is_mark(name) || is_number(name) {
+    if !name.is_empty() && (!is_mark(name) || is_number(name)) {
         return Err(
             "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"
                 .to_owned(),

@@ -32,6 +32,11 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
         preview.advice = format!("type {}; for a retry, send x=5 c1:1 twice", client::FORMS);
     }
     if line.is_empty() && kind != LineKind::Groups {
+        if matches!(kind, LineKind::Mark | LineKind::GoTo)
+            && let Ok(plan) = read_line(app, kind, line)
+        {
+            preview.effect = describe_plan(app, &plan);
+        }
         return preview;
     }
     if kind == LineKind::Command && repetitions(line) > REPETITIONS_MAX {
@@ -87,6 +92,8 @@ fn describe_plan(app: &App, plan: &Plan) -> String {
         Plan::Help(search) => format!("searches the help for \"{search}\""),
         Plan::AskForLogs | Plan::Logs(_) => "starts from your own logs".to_owned(),
         Plan::Search(query) => format!("searches for \"{query}\""),
+        Plan::Mark(name) if name.is_empty() => "marks this moment".to_owned(),
+        Plan::ReturnToMark => "returns to the mark".to_owned(),
         Plan::Mark(name) => format!("names this moment `{name}`"),
         Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
         Plan::StopChaos => "stops the random faults".to_owned(),

@@ -11,6 +11,7 @@ use crate::sim::cluster::action::{NetworkAction, RequestTarget};
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::{Instruction, parse_play};
 use crate::tui::features::lesson::hand_in;
+use crate::tui::parsers::moment::Destination;
 use crate::tui::parsers::{client, first_word, groups, moment};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, SERVERS_MAX};
@@ -28,6 +29,7 @@ pub(super) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, S
         LineKind::Groups => {
             read_groups(app, line).map_err(|error| suggest_key(app, line).unwrap_or(error))?
         }
+        LineKind::GoTo if line.trim().is_empty() => go_to_only_mark(app)?,
         LineKind::GoTo => Plan::GoTo(moment::parse(line, app.simulation.view().now(), None)),
         LineKind::Search => Plan::Search(line.to_owned()),
         LineKind::Mark => Plan::Mark(line.trim().to_owned()),
@@ -38,6 +40,27 @@ pub(super) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, S
     };
     check_plan(app, &plan)?;
     Ok(plan)
+}
+
+fn go_to_only_mark(app: &App) -> Result<Plan, String> {
+    let history = app.simulation.history();
+    let mut names = mark_names(app);
+    let return_mark = history.return_mark();
+    // A name for the moment of the latest mark is not a second mark.
+    if let Some(mark) = return_mark {
+        let tree = history.tree();
+        for (name, moment) in history.marks() {
+            if tree.owner(moment) == tree.owner(mark.moment()) {
+                names.remove(name);
+            }
+        }
+    }
+    match (names.len() + usize::from(return_mark.is_some()), names.first()) {
+        (0, _) => Err("there is no mark yet: type a tick, +N or -N".to_owned()),
+        (1, None) => Ok(Plan::ReturnToMark),
+        (1, Some(name)) => Ok(Plan::GoTo(Destination::Named((*name).to_owned()))),
+        (count, _) => Err(format!("there are {count} marks: type a name or a tick")),
+    }
 }
 
 /// The leader, or the selected server if that is a stale leader.

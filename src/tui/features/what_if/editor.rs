@@ -1,4 +1,4 @@
-//! Opens [`LogEditor`], passes input to it, makes its edit, and returns from that edit.
+//! Opens [`LogEditor`], passes input to it, and makes its edit.
 
 use super::{answers, draw};
 use crate::session::{Simulation, given_state};
@@ -7,7 +7,7 @@ use crate::sim::history::Moment;
 use crate::tui::features::prompt;
 use crate::tui::state::log_panes::FaultEdit;
 use crate::tui::state::prompt::LineKind;
-use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs, Run, modes};
+use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs, modes};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::line_editor::Edit;
 use crate::tui::view_model::keymap::{self, BindingId};
@@ -239,36 +239,6 @@ pub(super) fn switch_to_entered(app: &mut App, simulation: Simulation) {
     app.switch_to(simulation);
     app.ui.log_panes.last_editor = last_editor;
     app.ui.log_panes.has_original_run = is_worth_returning;
-}
-
-/// Returns to the moment before the last edit. After several edited runs in a row, returns to the run before the first.
-pub(super) fn leave_edit(app: &mut App) -> KeyResult {
-    let panes = &app.ui.log_panes;
-    let is_edited_run = app.view().is_what_if() && panes.has_original_run;
-    if let Some(edit) = panes.last_fault_edit(app.simulation.history()).filter(|_| !is_edited_run) {
-        app.move_in_time(|simulation| simulation.go_to(edit.before))?;
-        if edit.before.branch == edit.after.branch {
-            // Otherwise the next tick would repeat the edit.
-            app.simulation.fork();
-        }
-    } else {
-        while is_edited_run
-            && app.earlier_runs.len() > 1
-            && app.earlier_runs.last().is_some_and(Run::is_edit)
-        {
-            app.earlier_runs.pop();
-        }
-        let last_editor = app.ui.log_panes.last_editor.take();
-        app.go_back_to_earlier_run();
-        if last_editor.is_some() {
-            (app.ui.log_panes.last_editor, app.ui.log_panes.draft_moment) = (last_editor, None);
-        }
-    }
-    let key = app.view().keymap.key_name(BindingId::LeaveEdit);
-    let more =
-        app.view().can_leave_edit().then(|| format!("; {key} returns from the previous edit too"));
-    app.ui.say(format!("back at the moment before the edit{}", more.unwrap_or_default()));
-    Ok(())
 }
 
 /// Returns to the state that the user last entered or edited in this run. Returns `false` if there is none.

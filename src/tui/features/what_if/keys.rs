@@ -1,23 +1,21 @@
-//! The keys of [`LogEditor`], besides those that every text field has, and the key that leaves an edited run.
+//! The keys of [`LogEditor`], besides those that every text field has, and the key that returns from a question.
 
-use super::editor;
+use super::{editor, returning};
+use crate::tui::state::layout::SizeClass;
 use crate::tui::view_model::keymap::row::prelude::*;
 use crate::tui::widgets::log_editor::LogEditor;
 
-pub(crate) const LEAVE_EDIT: KeyBinding =
-    row(KeyGroup::Time, &[char_key('Y', fallible!(editor::leave_edit))], Always("return"))
-        .id(BindingId::LeaveEdit)
-        .help("after an edit with I: return to the moment before the edit")
-        .refusal(|view| {
-            let reason = if view.is_what_if() {
-                "the original run is no longer open"
-            } else {
-                "there is no edit to return from: press I to make one"
-            };
-            refuse_if(!view.can_leave_edit(), reason)
-        })
-        .urgent_if(|view| !view.is_what_if())
-        .footer(4);
+pub(crate) const LEAVE_EDIT: KeyBinding = row(
+    KeyGroup::Time,
+    &[char_key('Y', fallible!(returning::return_from_question))],
+    Always("return"),
+)
+.id(BindingId::LeaveEdit)
+.help("return to your latest mark, or to the moment before an edit with I")
+.refusal(returning::refusal)
+// A larger window names the key in its top line.
+.urgent_if(|view| view.ui.last_frame.size_class() == SizeClass::Tiny)
+.footer(4);
 
 pub(crate) const ACCEPT: KeyBinding =
     editor_row(&[named_key(Enter, fallible!(editor::accept_edit))], Always("start"))

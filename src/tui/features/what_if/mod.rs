@@ -5,3 +5,4 @@ pub(crate) mod answers;
 pub(crate) mod draw;
 pub(crate) mod editor;
 pub(crate) mod keys;
+pub(crate) mod returning;

@@ -30,8 +30,10 @@ const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
 /// From this width on, the header names the mode.
 const WIDTH_WITH_MODE: u16 = 80;
-/// From this width on, the header names the key that leaves an edited run.
+/// From this width on, the header names the key that returns from an edit or to a mark.
 const WIDTH_WITH_RETURN_KEY: u16 = 60;
+/// From this width on, the header also says that the key returns to a mark.
+const WIDTH_WITH_RETURN_TARGET: u16 = 120;
 
 /// Where the fields start, counted from the end of the program's name.
 const RUN_STATE_COLUMN: u16 = 1;
@@ -83,15 +85,19 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, right_area, 0, theme).line(&safety);
 }
 
-/// Marks an edited run, and names the key that leaves it. Empty for other runs.
+/// Marks an edited run, and names the key that returns from an edit or to a mark. Empty if there is neither.
 pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
     let mut spans = Vec::new();
     if view.is_what_if() {
         spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.ask())]);
-        if view.can_leave_edit() && width >= WIDTH_WITH_RETURN_KEY {
-            let key = view.keymap.key_name(BindingId::LeaveEdit);
-            spans.push(Span::styled(format!(" {key} returns"), view.theme.loud().bold()));
-        }
+    }
+    // While a role play waits for an answer, the key is not available.
+    if view.can_return() && width >= WIDTH_WITH_RETURN_KEY && !view.ui.is_paused_for_role_play() {
+        let key = view.keymap.key_name(BindingId::LeaveEdit);
+        let names_mark =
+            width >= WIDTH_WITH_RETURN_TARGET && view.returns_to_mark() && !view.can_leave_edit();
+        let target = if names_mark { " to mark" } else { "" };
+        spans.push(Span::styled(format!(" {key} returns{target}"), view.theme.loud().bold()));
     }
     Line::from(spans)
 }

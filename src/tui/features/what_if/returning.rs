@@ -1,0 +1,111 @@
+//! Returns from a question: to the user's latest mark, or to the moment before the latest edit, whichever is later.
+
+use crate::session::Simulation;
+use crate::tui::features::lesson;
+use crate::tui::state::App;
+use crate::tui::state::log_panes::FaultEdit;
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::{KeyResult, View};
+
+/// Why there is nothing to return to, or `None` if there is.
+pub(super) fn refusal(view: &View<'_>) -> Option<&'static str> {
+    if view.can_return() {
+        None
+    } else if !view.is_what_if() {
+        Some("there is nothing to return to: m marks this moment, and I edits it")
+    } else if view.ui.preferences.in_browser {
+        Some("the original run is no longer open")
+    } else {
+        // Each edited run has a session of its own, so the original's number is not known.
+        Some("the original run is no longer open: try --last=2, or a higher number")
+    }
+}
+
+pub(super) fn return_from_question(app: &mut App) -> KeyResult {
+    let view = app.view();
+    if !view.returns_to_mark() {
+        return leave_edit(app);
+    }
+    let is_at_mark =
+        app.simulation.is_at_return_mark() && !app.ui.is_running && !app.simulation.is_busy();
+    if !is_at_mark {
+        return return_to_mark(app);
+    }
+    if !view.can_leave_edit() {
+        app.ui.say("this is the marked moment");
+    } else if app.ui.log_panes.has_warned_of_leaving_mark {
+        app.simulation.forget_return_mark();
+        return leave_edit(app);
+    } else {
+        // The edit may be the demonstration itself, and one key too many must not discard it.
+        let key = view.keymap.key_name(BindingId::LeaveEdit);
+        app.ui.say(format!("this is the marked moment: {key} again returns to before the edit"));
+        app.ui.log_panes.has_warned_of_leaving_mark = true;
+    }
+    Ok(())
+}
+
+pub(crate) fn return_to_mark(app: &mut App) -> KeyResult {
+    app.move_in_time(Simulation::return_to_mark)?;
+    app.ui.log_panes.has_warned_of_leaving_mark = false;
+    if app.simulation.page().is_some() && app.ui.alarm.is_none() {
+        lesson::pause_for_text(app);
+    }
+    let has_branches = app.simulation.history().tree().branch_count() > 1;
+    let note = if has_branches { ": B shows the other branches" } else { "" };
+    app.ui.say_as_fallback(format!("back at the mark{note}"));
+    Ok(())
+}
+
+/// Returns to the moment before the last edit. An edited run without a mark is left as a whole, with the edits in it.
+fn leave_edit(app: &mut App) -> KeyResult {
+    let view = app.view();
+    let panes = &app.ui.log_panes;
+    let leaves_run = view.is_what_if() && panes.has_original_run && !view.has_return_mark();
+    match panes.last_fault_edit(app.simulation.history()) {
+        Some(edit) if !leaves_run => leave_fault_edit(app, edit)?,
+        _ => leave_edited_run(app),
+    }
+    app.ui.log_panes.has_warned_of_leaving_mark = false;
+    let view = app.view();
+    let key = view.keymap.key_name(BindingId::LeaveEdit);
+    let more = if view.returns_to_mark() {
+        if app.simulation.is_at_return_mark() {
+            ", which is the mark".to_owned()
+        } else {
+            format!("; {key} returns to the mark")
+        }
+    } else if view.can_leave_edit() {
+        format!("; {key} returns from the previous edit too")
+    } else {
+        String::new()
+    };
+    app.ui.say(format!("back at the moment before the edit{more}"));
+    Ok(())
+}
+
+fn leave_fault_edit(app: &mut App, edit: FaultEdit) -> KeyResult {
+    app.move_in_time(|simulation| simulation.go_to(edit.before))?;
+    if edit.before.branch == edit.after.branch {
+        // Otherwise the next tick would repeat the edit.
+        app.simulation.fork();
+    }
+    Ok(())
+}
+
+/// After several edited runs in a row, returns to the last one that has a mark, or else to the run before the first.
+fn leave_edited_run(app: &mut App) {
+    while app.view().is_what_if()
+        && app.earlier_runs.len() > 1
+        && let Some(run) = app.earlier_runs.last()
+        && run.is_edit()
+        && run.simulation.history().return_mark().is_none()
+    {
+        app.earlier_runs.pop();
+    }
+    let last_editor = app.ui.log_panes.last_editor.take();
+    app.go_back_to_earlier_run();
+    if last_editor.is_some() {
+        (app.ui.log_panes.last_editor, app.ui.log_panes.draft_moment) = (last_editor, None);
+    }
+}
