@@ -65,7 +65,7 @@ fn styles(view: &View<'_>, node: NodeView<'_>) -> [Style; 2] {
         ServerStatus::Stale | ServerStatus::Alone(_) => {
             [theme.solid(term).bold(), theme.tint(term).bold()]
         }
-        ServerStatus::Candidate | ServerStatus::PreCandidate => [theme.ask(); 2],
+        ServerStatus::Candidate | ServerStatus::PreCandidate => [theme.candidate(); 2],
         ServerStatus::Follower => [theme.text(); 2],
         ServerStatus::Paused
         | ServerStatus::Learner

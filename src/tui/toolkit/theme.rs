@@ -301,12 +301,34 @@ impl Theme {
         row = background(CARD_DARK, 255);                 // the row of the cursor
     }
 
-    /// For things that need attention: PAUSED, a candidate, the current tick, the next key.
+    /// The strongest style. It is for what a frame is about: a message, a compared entry, a question, the caret.
     pub fn ask(&self) -> Style {
         match self.palette {
             Palette::Dark => filled(231, 16).add_modifier(Modifier::BOLD),
             Palette::Light => filled(16, 231).add_modifier(Modifier::BOLD),
             _ => BOLD.add_modifier(Modifier::REVERSED),
+        }
+    }
+
+    /// For a candidate, and for an election that is not decided. Grey stands out among the colours of the terms.
+    pub(crate) fn candidate(&self) -> Style {
+        match self.palette {
+            Palette::Dark | Palette::Any => filled(241, 231).add_modifier(Modifier::BOLD),
+            Palette::Light => filled(249, 16).add_modifier(Modifier::BOLD),
+            Palette::Never | Palette::Sixteen => BOLD,
+        }
+    }
+
+    /// For a key that the window suggests.
+    pub(crate) fn key(&self) -> Style {
+        self.loud().patch(self.track()).add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
+    }
+
+    /// For the state of the window, such as PAUSED.
+    pub(crate) fn badge(&self) -> Style {
+        match self.palette {
+            Palette::Dark | Palette::Light => self.loud().patch(self.track()).patch(BOLD),
+            _ => PLAIN.add_modifier(Modifier::UNDERLINED),
         }
     }
 

@@ -89,7 +89,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
     let mut spans = Vec::new();
     if view.is_what_if() {
-        spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.ask())]);
+        spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.badge())]);
     }
     // While a role play waits for an answer, the key is not available.
     if view.can_return() && width >= WIDTH_WITH_RETURN_KEY && !view.ui.is_paused_for_role_play() {
@@ -134,9 +134,9 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
         Span::styled(" LIVE ", theme.loud().bold())
     } else if view.has_gone_back() {
         // The run's history continues past this moment.
-        Span::styled(" IN PAST", theme.ask())
+        Span::styled(" IN PAST", theme.badge())
     } else {
-        Span::styled(" PAUSED ", theme.ask())
+        Span::styled(" PAUSED ", theme.badge())
     };
     pen.go_to(name_width + RUN_STATE_COLUMN).text(&run_state.content, run_state.style);
     let label = if view.cluster.is_mid_tick() { "in tick" } else { "tick" };
@@ -210,7 +210,7 @@ fn leader_field(view: &View<'_>, width: u16, width_after: u16) -> Line<'static> 
     if let Some(term) = view.split_vote() {
         let long = format!(" split vote in term {term} ");
         let text = if columns(&long) <= width { long } else { " split vote ".to_owned() };
-        return Line::styled(text, theme.ask());
+        return Line::styled(text, theme.candidate());
     }
     let wordings = candidates::wordings(view);
     if !wordings.is_empty() {
@@ -220,7 +220,7 @@ fn leader_field(view: &View<'_>, width: u16, width_after: u16) -> Line<'static> 
         let width = if has_rivals { width.min(spare_width) } else { width };
         // Only the final space may be cut off.
         let text = words::first_that_fits(wordings, width.saturating_sub(1));
-        return Line::styled(format!(" {text} "), theme.ask());
+        return Line::styled(format!(" {text} "), theme.candidate());
     }
     if let Some(leader) = view.facts.leader {
         let id = leader.id();
