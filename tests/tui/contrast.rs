@@ -11,7 +11,7 @@ use granary::tui::theme::{Palette, Theme};
 use granary::tui::update::LoopRequest;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use ratatui::style::{Color, Style};
+use ratatui::style::{Color, Modifier, Style};
 use std::collections::{BTreeSet, HashSet};
 
 const TEXT_CONTRAST_MIN: f64 = 3.0;
@@ -231,4 +231,24 @@ fn a_saved_picture_does_not_depend_on_the_background() {
         window.keys("t W Ctrl-U a.svg").press(Key::plain(KeyCode::Enter))
     });
     assert!(matches!(on_black, LoopRequest::Save { .. }) && on_black == on_grey);
+}
+
+#[test]
+fn only_the_subject_has_the_strongest_style() {
+    for (palette, name) in Palette::ALL {
+        let mut window = after(7, "elect s6").sized(140, 40);
+        let theme = Theme::new(palette, false);
+        window.app.ui.preferences.theme = theme;
+        let mut look_of = |words: &str| {
+            let position = window.position_of(words);
+            let cell = &window.frame()[position];
+            (cell.bg, cell.modifier)
+        };
+        let calm = [look_of("PAUSED"), look_of("CANDIDATE"), look_of("space] run")];
+        for (background, modifier) in calm {
+            let is_block = Some(background) == theme.ask().bg;
+            assert!(!is_block && !modifier.contains(Modifier::REVERSED), "{name}: {calm:?}");
+        }
+        assert_eq!(calm.iter().collect::<HashSet<_>>().len(), calm.len(), "{name}: {calm:?}");
+    }
 }

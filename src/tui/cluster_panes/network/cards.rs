@@ -196,7 +196,7 @@ impl<'v, 'a> Card<'v, 'a> {
             ServerStatus::Leader => (theme.solid(term), theme.solid(term)),
             ServerStatus::Stale | ServerStatus::Alone(_) => (theme.solid(term), plain),
             ServerStatus::Follower => (theme.follower(term), plain),
-            ServerStatus::Candidate | ServerStatus::PreCandidate => (view.theme.ask(), plain),
+            ServerStatus::Candidate | ServerStatus::PreCandidate => (theme.candidate(), plain),
             ServerStatus::Down | ServerStatus::Damaged => {
                 (theme.lost().patch(theme.track()), plain)
             }

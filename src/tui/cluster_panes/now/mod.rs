@@ -93,11 +93,11 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let mut pen = Pen::on(buffer, area, area.height - 1, theme);
     if let Some(report) = chaos_report(view) {
-        pen.skip(1).text("Chaos", theme.ask()).text(&format!(" {report}."), theme.loud());
+        pen.skip(1).text("Chaos", theme.badge()).text(&format!(" {report}."), theme.loud());
     }
     let Some(situation) = situation else { return };
     for (offer, span) in placed_offers(view, situation, area.width) {
-        pen.go_to(span.start).text(&offer.keycap(view), theme.ask());
+        pen.go_to(span.start).text(&offer.keycap(view), theme.key());
         pen.skip(1).text(&offer.label, theme.text());
     }
 }

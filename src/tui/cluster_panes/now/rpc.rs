@@ -13,7 +13,7 @@ pub(super) fn title(view: &View<'_>, width: u16) -> Heading {
     let source = view.stepped_rpc().and_then(RpcReport::source);
     let mut heading = Heading::counting(view.theme, source.unwrap_or_default());
     if let Some(offer) = super::heading_offer(view, width) {
-        let keycap = Span::styled(offer.keycap(view), view.theme.ask());
+        let keycap = Span::styled(offer.keycap(view), view.theme.key());
         let label = Span::styled(format!(" {} ", offer.label), view.theme.text());
         heading.says.extend([Span::raw(" "), keycap, label]);
     }

@@ -39,7 +39,7 @@ pub(super) fn role_appearance(state: &ProvedState, theme: &Theme) -> RoleAppeara
     let term = term_for_colour(state.term);
     let (sign, name, style) = match state.role {
         SeenRole::Leader => (signs.leader, "LEADER", theme.solid(term).bold()),
-        SeenRole::Candidate => (signs.candidate, "candidate", theme.ask()),
+        SeenRole::Candidate => (signs.candidate, "candidate", theme.candidate()),
         SeenRole::Follower => (signs.follower, "follower", theme.tint(term)),
         SeenRole::Down => (signs.down, "down", theme.lost()),
         SeenRole::Unknown => ('?', "not shown", theme.label()),

@@ -123,6 +123,6 @@ pub(super) fn draw(view: &View<'_>, text: &str, pen: &mut Pen<'_>) {
     pen.skip(1);
     for (index, part) in text.split('`').enumerate() {
         let is_key = index % 2 == 1;
-        pen.text(part, if is_key { view.theme.ask() } else { view.theme.text() });
+        pen.text(part, if is_key { view.theme.key() } else { view.theme.text() });
     }
 }

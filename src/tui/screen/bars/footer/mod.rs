@@ -94,7 +94,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     for (index, hint) in hints(view, layout).iter().enumerate() {
         let end = pen.column() + gap_before(index) + hint.width();
         if hint.is_next {
-            pen.text(&format!(" {} ", hint.keys), theme.ask())
+            pen.text(&format!(" {} ", hint.keys), theme.key())
                 .text(" ", theme.text())
                 .text(&hint.label, theme.loud());
         } else {
