@@ -8,7 +8,7 @@ use crate::sim::cluster::action::{Action, MessageAction, NetworkAction};
 use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::explain::{explain, is_ignored_reply};
 use crate::tui::screen::bars::advice::advice;
-use crate::tui::state::{App, MessageReport};
+use crate::tui::state::{App, MessageReport, Pane};
 
 impl App {
     /// The report on an action that is about to be applied to this message. `None` if the action is of another kind.
@@ -63,13 +63,23 @@ impl App {
         if advice(&self.view()).is_some() {
             return;
         }
-        match report.delivered {
+        match report.delivered.filter(|number| !self.is_reported_in_now_pane(*number)) {
             Some(number) => {
                 let effect = describe_effect(self.simulation.feed(), number, report.last_event);
                 self.ui.say(format!("{}: {effect}", report.text));
             }
             None => self.ui.say(report.text),
         }
+    }
+
+    /// Whether the next frame's Now pane says what the delivery of this message did.
+    fn is_reported_in_now_pane(&mut self, number: MessageNumber) -> bool {
+        self.track_selected_message();
+        self.refresh_stepping();
+        let view = self.view();
+        let layout = view.arrange((self.layout.area.width, self.layout.area.height));
+        let delivered = view.stepped_rpc().and_then(|report| report.delivered.as_ref());
+        delivered.is_some_and(|flight| flight.number == number) && layout.place(Pane::Now).is_some()
     }
 }
 
