@@ -148,6 +148,17 @@ impl Explanation {
     }
 }
 
+/// Whether the reason for an event only says the event again, so that a short description can leave it out.
+pub(crate) fn has_obvious_reason(event: &ClusterEvent) -> bool {
+    let is_obvious = match event.fact {
+        Fact::Delivered { .. }
+        | Fact::Node(Event::VoteWithheld { .. } | Event::PrevoteWithheld { .. }) => true,
+        Fact::Node(Event::VoteGranted { to, .. }) => Some(to) == event.node,
+        _ => false,
+    };
+    is_obvious && event.off.is_none()
+}
+
 /// Whether an event says that a reply was ignored. If the reply raised its receiver's term, it did have an effect, so
 /// descriptions of that step omit this event.
 pub(crate) fn is_ignored_reply(event: &ClusterEvent) -> bool {

@@ -9,6 +9,8 @@ pub(crate) struct LastFrame {
     size_class: SizeClass,
     has_store_pane: bool,
     can_show_rpc: bool,
+    /// The area of the Now pane, below its heading. Empty if the frame did not have that pane.
+    pub(crate) now_area: Rect,
     /// The area of the server table, below its titles.
     pub(crate) logs_area: Rect,
 }
@@ -21,6 +23,7 @@ impl LastFrame {
 
     pub(crate) fn note_layout(&mut self, layout: &Layout) {
         self.has_store_pane = layout.place(Pane::Store).is_some();
+        self.now_area = layout.inner(Pane::Now);
         self.logs_area = layout.inner(Pane::Logs);
     }
 

@@ -6,4 +6,5 @@ mod false_sentences;
 mod order;
 mod pane;
 mod predictions;
+mod repetitions;
 mod rows;

@@ -9,7 +9,7 @@ mod replies;
 mod requests;
 mod row;
 
-use super::Explanation;
+use super::{Explanation, has_obvious_reason};
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::{AppendDenial, StepDown};
 use crate::raft::node::{Event, RuleName};
@@ -125,10 +125,10 @@ impl<'a> ObservedStep<'a> {
                 _ => position == 0,
             };
             if is_outcome && rows.is_empty() {
-                rows.extend([
-                    self.sentence_row(event, Importance::Decisive),
-                    self.reason_row(event),
-                ]);
+                rows.push(self.sentence_row(event, Importance::Decisive));
+                if !has_obvious_reason(event) {
+                    rows.push(self.reason_row(event));
+                }
             } else if is_outcome {
                 rows.push(self.sentence_row(event, Importance::Change));
             }

@@ -140,7 +140,8 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     let row_count = view.rows().len();
     let newer_count = row_count.saturating_sub(view.ui.pane_cursor(Pane::Why, row_count) + 1);
     if newer_count > 0 && !view.ui.follows_newest {
-        let counter = Line::styled(format!(" F follow: {newer_count} newer {down} "), theme.ask());
+        let counter =
+            Line::styled(format!(" F follow: {newer_count} newer {down} "), theme.badge());
         return Heading { name, counts: counter, ..Heading::default() };
     }
     let filter = view.ui.filter.to_string();
@@ -219,7 +220,7 @@ impl<'a> WrappedRow<'a> {
     ) -> Self {
         let mark_width = if has_rule_off(&step) { RULE_OFF_WIDTH + 1 } else { 0 };
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
-        let step_words = StepWords::of(view, &row, &step, text_width);
+        let step_words = StepWords::beside_now_pane(view, &row, &step, text_width);
         let second_line = if shows_reason { step_words.second_line() } else { None };
         // A user who has moved the cursor to a row always gets its reason.
         let shows_requirements = view.shows().requirements || !view.ui.follows_newest;

@@ -35,6 +35,13 @@ pub(crate) fn fitting_rpc_lines(
     rows.iter().flat_map(|row| rpc_lines(row, theme, size.width)).collect()
 }
 
+/// Whether [`fitting_rpc_lines`] has all the rows that say what decided the outcome.
+pub(crate) fn decisive_rows_fit(report: &RpcReport, theme: &Theme, size: Size) -> bool {
+    let decisive = report.rows.iter().filter(|row| row.importance == Importance::Decisive);
+    let height: usize = decisive.map(|row| rpc_lines(row, theme, size.width).len()).sum();
+    height <= usize::from(size.height)
+}
+
 /// The lines of one row. A name stays on the same line as its value.
 pub(crate) fn rpc_lines(row: &RpcRow, theme: &Theme, width: u16) -> Vec<Line<'static>> {
     let style = match row.importance {

@@ -3,6 +3,7 @@
 //! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
 //! clauses use their brief forms, and the pane wraps the result.
 
+use super::rpc_lines::decisive_rows_fit;
 use super::words::{clipped_for_line, first_that_fits};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
@@ -14,7 +15,7 @@ use crate::sim::check::{Invariant, has_too_few_votes};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{EventId, Fact, Outcome, UnknownReason};
-use crate::sim::explain::{Explanation, is_ignored_reply};
+use crate::sim::explain::{Explanation, has_obvious_reason, is_ignored_reply};
 use crate::tui::feed::digest::{has_event, is_rejection};
 use crate::tui::feed::disk_write::DiskWrite;
 use crate::tui::feed::filter::FeedFilter;
@@ -27,6 +28,7 @@ use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::describe_back_off;
+use ratatui::layout::Size;
 use std::fmt::Write;
 
 /// The most voters that a win lists by name.
@@ -88,8 +90,10 @@ struct Clause<'a> {
     /// The form of `text` for a sentence that does not fit on its line.
     brief: String,
     importance: Importance,
-    /// Set if the event is a refusal.
+    /// Set if the event is a refusal, and the sentence has to give its reason.
     refusal: Option<ShortReason>,
+    /// Whether the Now pane gives the event's reason.
+    is_explained: bool,
 }
 
 /// The importance of an event within its step, lowest first.
@@ -106,6 +110,27 @@ enum Importance {
 impl<'a> StepWords<'a> {
     /// Words a row whose step has these events (at least one), for lines of `width` columns.
     pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], width: u16) -> Self {
+        Self::new(view, row, step, width, &[])
+    }
+
+    /// Like [`Self::of`], but without the reasons that the Now pane gives in the same frame.
+    pub(crate) fn beside_now_pane(
+        view: &'a View<'a>,
+        row: &'a FeedRow,
+        step: &[&'a ClusterEvent],
+        width: u16,
+    ) -> Self {
+        Self::new(view, row, step, width, &explained_in_now_pane(view, row, step))
+    }
+
+    /// Leaves out the reasons for the `explained` events.
+    fn new(
+        view: &'a View<'a>,
+        row: &'a FeedRow,
+        step: &[&'a ClusterEvent],
+        width: u16,
+        explained: &[EventId],
+    ) -> Self {
         let first = step[0];
         let without_clauses = |what| Self { what, view, row, first, clauses: Vec::new() };
         if let Some(invariant) = row.alarm {
@@ -139,7 +164,7 @@ impl<'a> StepWords<'a> {
             let wordings = clients.map(|it| format!("{subject}leaves {it} without an answer"));
             return without_clauses(first_that_fits(wordings, width));
         }
-        let mut clauses = step_clauses(view, row, step);
+        let mut clauses = step_clauses(view, row, step, explained);
         shorten_to_fit(&mut clauses, free_width);
         let what = format!("{subject}{}{repeat_note}", join_clauses(&clauses));
         Self { what, view, row, first, clauses }
@@ -158,6 +183,11 @@ impl<'a> StepWords<'a> {
         };
         let event = main.event;
         if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
+            if main.is_explained {
+                let verb = if deletion.is_single() { "was" } else { "were" };
+                let text = format!("{} {verb} never committed", deletion.range());
+                return deletion.was_never_committed().then(|| CitedReason::plain(text));
+            }
             return Some(self.deletion_reason(event, deletion));
         }
         if let Fact::Written { .. } = event.fact
@@ -184,6 +214,7 @@ impl<'a> StepWords<'a> {
                     .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
                 Some(cited(next_try))
             }
+            _ if main.is_explained || has_obvious_reason(event) => None,
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
             Fact::Node(Event::Leader { votes, members, .. })
                 if were_all_rules_on(self.view, event) =>
@@ -353,7 +384,38 @@ fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> String {
     join_with("and", names.chain((more > 0).then(|| format!("{more} more"))))
 }
 
-fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -> Vec<Clause<'a>> {
+/// The events of a row whose reason is in the Now pane's report on the last RPC. A row that stands for several servers
+/// keeps its reason, and so does every row once the user has moved the cursor.
+fn explained_in_now_pane(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent]) -> Vec<EventId> {
+    let Some(report) = view.stepped_rpc().filter(|_| view.ui.follows_newest) else {
+        return Vec::new();
+    };
+    let is_explained = |event: &&&ClusterEvent| {
+        let is_check = match event.fact {
+            Fact::Node(Event::VoteGranted { to, .. }) => Some(to) != event.node,
+            Fact::Node(
+                Event::AppendRefused { .. } | Event::VoteDenied { .. } | Event::Truncated { .. },
+            ) => true,
+            _ => false,
+        };
+        is_check && event.off.is_none() && report.events.iter().any(|it| it.id == event.id)
+    };
+    let events: Vec<_> = step.iter().filter(is_explained).map(|event| event.id).collect();
+    let area = view.ui.last_frame.now_area;
+    let is_shown = !events.is_empty()
+        && row.others.is_empty()
+        && report.delivered.is_some()
+        && !area.is_empty()
+        && decisive_rows_fit(report, view.theme, Size::new(area.width - 1, area.height));
+    if is_shown { events } else { Vec::new() }
+}
+
+fn step_clauses<'a>(
+    view: &View<'_>,
+    row: &FeedRow,
+    step: &[&'a ClusterEvent],
+    explained: &[EventId],
+) -> Vec<Clause<'a>> {
     let step_has = |predicate: fn(&Event) -> bool| {
         step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if predicate(event)))
     };
@@ -362,7 +424,8 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
-        let (mut text, mut brief) = verb_phrases(view, row, event);
+        let is_explained = explained.contains(&event.id);
+        let (mut text, mut brief) = verb_phrases(view, row, event, is_explained);
         // Another clause names the term already.
         if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
             text.clone_from(&brief);
@@ -372,7 +435,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
             text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
             brief.clone_from(&text);
         }
-        let refusal = short_reason(event, row.wording());
+        let refusal = short_reason(event, row.wording()).filter(|_| !is_explained);
         clauses.push(Clause {
             event,
             index,
@@ -380,6 +443,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
             brief,
             importance: importance(view, event),
             refusal,
+            is_explained,
         });
     }
     if is_campaign {
@@ -406,8 +470,13 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
 }
 
 /// Returns an event's sentence without its subject, in full and in brief. `row` supplies the context: how often the
-/// event was repeated, and what came before it.
-fn verb_phrases(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
+/// event was repeated, and what came before it. If the event `is_explained` elsewhere, no reason will follow.
+fn verb_phrases(
+    view: &View<'_>,
+    row: &FeedRow,
+    event: &ClusterEvent,
+    is_explained: bool,
+) -> (String, String) {
     let wording = row.wording();
     let verb_ending = wording.s;
     let Explanation { what: text, brief, .. } =
@@ -425,7 +494,11 @@ fn verb_phrases(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String
         // Say "the last", because the reason that is appended applies only to the newest rejection.
         Fact::Node(Event::AppendRefused { from, .. }) if is_rejection_series(view, row, event) => {
             let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
-            (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
+            if is_explained {
+                (format!("{rejects} from {from}"), rejects)
+            } else {
+                (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
+            }
         }
         // Never use the brief form for a read: its result must stay visible.
         Fact::Answered {
