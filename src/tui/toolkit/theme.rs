@@ -313,7 +313,7 @@ impl Theme {
     /// For a candidate, and for an election that is not decided. Grey stands out among the colours of the terms.
     pub(crate) fn candidate(&self) -> Style {
         match self.palette {
-            Palette::Dark | Palette::Any => filled(241, 231).add_modifier(Modifier::BOLD),
+            Palette::Dark | Palette::Any => filled(246, 16).add_modifier(Modifier::BOLD),
             Palette::Light => filled(249, 16).add_modifier(Modifier::BOLD),
             Palette::Never | Palette::Sixteen => BOLD,
         }
