@@ -172,7 +172,7 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
 fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
     let mut window = TestWindow::playing(FIGURE_7);
     window
-        .line("elect s1; deliver s1->s5 vote")
+        .line("elect s1; deliver s1->s5 vote all")
         .sees("s1's log is behind last term 6 < 7 (§5.4.1)");
 }
 

@@ -51,7 +51,8 @@ fn a_message_can_be_selected_from_the_list_and_delivered() {
 fn delivering_or_dropping_a_message_reports_the_result() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e e Tab Enter Enter");
-    assert_eq!(window.status_line(), "delivered the vote reply from s2 to s1: s1 has 2 of 5 votes");
+    assert_eq!(window.status_line(), "delivered the vote reply from s2 to s1");
+    window.sees("votes: s1 s2 (2 of 5, 3 needed)");
     window.keys("d");
     assert_eq!(window.status_line(), "dropped the vote reply from s3 to s1: it will never arrive");
 }
