@@ -237,8 +237,7 @@ impl Simulation {
         self.history.return_mark().is_some_and(|mark| {
             self.history.is_at(mark.moment())
                 && self.story.position() == mark.play_position
-                && (follow::is_replay(self.view())
-                    || self.history.branch_ending_at(mark.path_end) == Some(branch))
+                && self.history.branch_ending_at(self.path_end_after(mark)) == Some(branch)
         })
     }
 
@@ -246,13 +245,19 @@ impl Simulation {
     pub(crate) fn return_to_mark(&mut self) -> Result<(), TravelError> {
         let mark = self.history.return_mark().ok_or(TravelError::NoSuchMoment)?;
         self.go_to(mark.moment())?;
-        // What server processes have done since then is not an experiment, so it still lies ahead.
-        if !follow::is_replay(self.view()) {
-            self.go_to_path(mark.steps, mark.path_end)?;
-        }
+        self.go_to_path(mark.steps, self.path_end_after(mark))?;
         self.story.return_to_position(mark.play_position, &self.history);
         self.recompute_story_exit();
         Ok(())
+    }
+
+    /// The end of what lies ahead after a return to the mark. What server processes have done since the mark was made is
+    /// not an experiment, so it is included.
+    fn path_end_after(&self, mark: ReturnMark) -> Moment {
+        let is_after_mark = |end: &Moment| {
+            end.steps >= mark.steps && self.history.tree().passes(end.branch, mark.moment())
+        };
+        self.end_of_servers_run().filter(is_after_mark).unwrap_or(mark.path_end)
     }
 
     /// Goes to a step count on a branch that ends at `end`. Starts such a branch if there is none.

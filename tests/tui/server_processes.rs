@@ -67,6 +67,20 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
 }
 
 #[test]
+fn a_return_to_the_mark_keeps_what_the_servers_did_and_not_what_was_tried() {
+    for ticks in [0, 3] {
+        let mut window = following();
+        deliver_news(&mut window, 5, News::default()).keys("m Enter");
+        deliver_news(&mut window, ticks, News::default()).keys("2 x s Y");
+        assert_eq!(window.misses("SIMULATED").view().now(), Tick(25));
+        assert_eq!(window.app.simulation.is_in_past(), ticks > 0);
+        assert!(window.keys("s s s s").view().nodes().all(granary::cluster::NodeView::is_up));
+        deliver_news(window.keys("End"), 1, News::default()).sees(" LIVE ");
+        assert_eq!(window.view().now(), Tick(26 + ticks));
+    }
+}
+
+#[test]
 fn the_live_view_waits_while_the_answers_are_open() {
     let mut window = following();
     deliver_news(&mut window, 5, News::default()).keys("X");

@@ -165,10 +165,15 @@ impl Simulation {
         end.is_some_and(|end| end != self.history.here())
     }
 
+    /// The last replayed moment of the processes' run; `None` if none are followed.
+    pub(super) fn end_of_servers_run(&self) -> Option<Moment> {
+        self.following.as_ref()?.end
+    }
+
     /// Goes to the end of the processes' run.
     #[doc(hidden)]
     pub fn return_to_servers(&mut self) -> Result<(), TravelError> {
-        match self.following.as_ref().and_then(|following| following.end) {
+        match self.end_of_servers_run() {
             Some(end) => self.go_to(end),
             None => Ok(()),
         }

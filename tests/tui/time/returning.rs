@@ -43,7 +43,9 @@ fn after_a_mark_the_top_line_says_how_to_return() {
 #[test]
 fn what_was_tried_is_not_replayed_and_stays_as_a_branch() {
     for servers in 3..=9 {
-        for (back, onward) in [("Y", "s s s"), ("Y Y", "e e e"), ("' Enter", "s e s")] {
+        for (back, onward) in
+            [("Y", "s s s"), ("B Y Esc", "s"), ("Y Y", "e e e"), ("' Enter", "s e s")]
+        {
             let expected = moment(demonstration(servers).keys(onward));
             let mut window = demonstration(servers);
             let marked = moment(window.keys("m Enter"));

@@ -12,6 +12,7 @@ pub(crate) const LEAVE_EDIT: KeyBinding = row(
 )
 .id(BindingId::LeaveEdit)
 .help("return to your latest mark, or to the moment before an edit with I")
+.within(PANES_AND_LISTS)
 .refusal(returning::refusal)
 // A larger window names the key in its top line.
 .urgent_if(|view| view.ui.last_frame.size_class() == SizeClass::Tiny)

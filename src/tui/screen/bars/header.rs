@@ -97,7 +97,8 @@ pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
         let names_mark =
             width >= WIDTH_WITH_RETURN_TARGET && view.returns_to_mark() && !view.can_leave_edit();
         let target = if names_mark { " to mark" } else { "" };
-        spans.push(Span::styled(format!(" {key} returns{target}"), view.theme.loud().bold()));
+        let gap = if spans.is_empty() { "  " } else { " " };
+        spans.push(Span::styled(format!("{gap}{key} returns{target}"), view.theme.loud().bold()));
     }
     Line::from(spans)
 }
