@@ -16,7 +16,8 @@ fn the_details_of_a_message_predict_its_effect() {
     let mut window = after(3, "elect s1; settle; isolate s3; submit set x 1; flush; heal s3");
     window.line("elect s3").keys("Tab Enter");
     window.sees("If it arrives now, s1").sees("refuses to vote for s3").keys("Enter");
-    assert!(window.status_line().contains("refuses to vote for s3"), "{}", window.status_line());
+    assert_eq!(window.status_line(), "delivered the vote request from s3 to s1");
+    window.sees("s1 enters term 2, steps down and refuses s3");
     let mut window = after(3, "elect s1; settle; submit set x 1");
     window.keys("Tab Enter").sees("If it arrives now, s2 appends #2");
     // There is no prediction for a paused receiver.

@@ -124,7 +124,8 @@ fn a_delivery_is_not_reported_after_a_later_command() {
 fn a_delivery_after_an_alarm_is_reported_with_its_effect() {
     let mut window = before_second_vote();
     window.keys("e").sees("✗ VIOLATED").keys("4 < 2");
-    assert!(window.status_line().contains("s4 votes for s2"), "{}", window.status_line());
+    assert_eq!(window.status_line(), "delivered the vote request from s2 to s4");
+    window.sees("s4 votes for s2");
 }
 
 #[test]

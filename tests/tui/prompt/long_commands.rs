@@ -106,7 +106,8 @@ fn a_delivery_after_an_alarm_within_a_tick_describes_the_message_that_it_deliver
     window.keys("s").sees(ALARM);
     let in_flight = window.view().flight_count();
     window.keys("4 < 2");
-    assert!(window.status_line().contains("s4 votes for s2"), "{}", window.status_line());
+    assert_eq!(window.status_line(), "delivered the vote request from s2 to s4");
+    window.sees("s4 votes for s2");
     // The reply has taken the place of the request.
     assert_eq!(window.view().flight_count(), in_flight);
 }
