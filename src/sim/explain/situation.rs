@@ -265,7 +265,28 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.with_role(Role::PreCandidate).find_map(|node| self.prevote(node)))
             .or_else(|| self.defeat(&candidates))
             .or_else(|| self.minority_leader(None))
+            .or_else(|| self.overtaken_election(last_won_term))
             .or_else(|| self.awaiting_timeout())
+    }
+
+    /// Describes an election whose requests or replies are still in flight, although some server is in a higher term.
+    fn overtaken_election(&self, last_won_term: Term) -> Option<Situation<'a>> {
+        let term = self.with_role(Role::Candidate).map(|node| node.hard_state().term).max()?;
+        let is_in_flight = self.envelopes().any(|it| {
+            it.term == term
+                && matches!(it.message.kind(), MessageKind::Vote | MessageKind::VoteReply)
+        });
+        if term <= last_won_term || !is_in_flight {
+            return None;
+        }
+        let is_in_term = |node: &NodeView<'_>| node.hard_state().term == term;
+        let candidates: Vec<_> = self.with_role(Role::Candidate).filter(is_in_term).collect();
+        match self.election(&candidates) {
+            // The higher term may reach the candidate before it asks.
+            Some(Situation::Candidate { phase: Phase::Starting | Phase::Retrying, .. }) => None,
+            None => self.defeat(&candidates),
+            election => election,
+        }
     }
 
     /// The followers that this leader is repairing, judging by the messages in flight.
