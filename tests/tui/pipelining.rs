@@ -164,8 +164,8 @@ fn the_clock_is_slowed_for_catching_up_but_not_for_futile_retries() {
 #[test]
 fn timers_are_not_said_to_run_down_if_a_repeated_request_will_restart_one() {
     let line = "split 12|345; elect s1; drop s1->s2";
-    window(PIPELINED, line).sees("timers run down");
-    window(PAPER, line).sees("There is no leader").misses("timers run down");
+    window(PIPELINED, line).keys("Esc").sees("timers run down");
+    window(PAPER, line).keys("Esc").sees("There is no leader").misses("timers run down");
 }
 
 #[test]

@@ -53,7 +53,13 @@ impl View<'_> {
         if (self.stepped_rpc().is_some() || keeps_size) && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
         } else if has_situation && !is_zoomed {
-            layout.make_room_for_now(now::height(layout.completions.width));
+            // The list takes the area of an RPC's report, so that the Why pane stays still when a message is dropped.
+            if self.ui.receiver.is_none() && self.needs_list_beside_ring(&layout) {
+                layout.make_room_for_rpc();
+            }
+            if layout.place(Pane::Now).is_none() {
+                layout.make_room_for_now(now::height(layout.completions.width));
+            }
         }
         layout
     }

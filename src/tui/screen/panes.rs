@@ -19,6 +19,7 @@ use crate::tui::toolkit::pen::wipe;
 use crate::tui::view_model::{PaneRow, Target, View, sheet};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use std::borrow::Cow;
 use strum::EnumCount;
 
 /// Every pane, in the order of [`Pane`].
@@ -63,8 +64,14 @@ impl Pane {
     }
 }
 
-/// Draws the fixed panes with their headings, and the reading column.
+/// Draws the fixed panes with their headings, the reading column, and the list of messages if it is beside the ring.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    let list = view.list_beside_ring(layout);
+    let mut layout = Cow::Borrowed(layout);
+    if let Some(list) = list {
+        layout.to_mut().make_room_for(list);
+        messages::draw_beside_ring(view, list, buffer);
+    }
     for pane_place in &layout.places {
         if pane_place.pane == Pane::Logs {
             let is_focused = shows_focus(view.ui, Pane::Logs);
@@ -84,12 +91,17 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     if let Some(area) = layout.reading_area {
         draw_reading_column(view, area, buffer);
     }
-    draw_edges(view, layout, buffer);
+    draw_edges(view, &layout, list, buffer);
 }
 
-fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
-    let mut areas: Vec<_> =
-        layout.places.iter().map(|placed| placed.area).chain(layout.reading_area).collect();
+fn draw_edges(view: &View<'_>, layout: &Layout, list: Option<Rect>, buffer: &mut Buffer) {
+    let mut areas: Vec<_> = layout
+        .places
+        .iter()
+        .map(|placed| placed.area)
+        .chain(layout.reading_area)
+        .chain(list)
+        .collect();
     // Completions cover the Now and Why panes, with the heading between them.
     if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         areas.retain(|area| !area.intersects(layout.completions));
@@ -145,6 +157,9 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
     if is_covered || view.is_typing() || view.ui.is_on_text() {
         return None;
     }
+    if let Some(list) = view.list_beside_ring(layout).filter(|_| view.ui.receiver.is_none()) {
+        return view.theme.selection_markers(frame, below_heading(list)).next();
+    }
     let (pane, area) = match view.ui.top_pane() {
         None | Some(Pane::Text) => (view.ui.focused_pane(), layout.inner(view.ui.focused_pane())),
         Some(pane) => (pane, below_heading(layout.reading_area?)),
@@ -160,7 +175,7 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
 /// The key that a click presses, in the footer, in the list of senders or in the reading column.
 pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
     footer::hit(view, layout, position)
-        .or_else(|| messages::key_at(view, layout.inner(Pane::Network), position))
+        .or_else(|| messages::key_at(view, layout, position))
         .or_else(|| key_in_reading_column(view, layout, position))
 }
 
@@ -185,6 +200,11 @@ pub(crate) fn hit(
     // The presenter view has a different layout, and ignores clicks.
     if view.shows_presenter(layout) && !view.ui.zoom {
         return None;
+    }
+    if let Some(list) = view.list_beside_ring(layout).filter(|list| list.contains(position)) {
+        let rows = Some(below_heading(list)).filter(|rows| rows.contains(position));
+        let row = rows.and_then(|rows| messages::hit(view, rows, position));
+        return Some((Pane::Network, row.map(Target::Row)));
     }
     let (pane, area) = match layout.reading_area {
         Some(area) if area.contains(position) => (view.ui.top_pane()?, area),

@@ -1,8 +1,10 @@
 //! The cursor and the scroll position of each pane.
 
 use super::Pane;
-use crate::raft::transport::MessageNumber;
-use crate::sim::cluster::ClusterView;
+use crate::raft::ids::NodeId;
+use crate::raft::transport::{InFlight, MessageNumber};
+use crate::session::Simulation;
+use crate::sim::cluster::event::Loss;
 use crate::tui::toolkit::scroll::Scroll;
 use strum::EnumCount;
 
@@ -20,6 +22,27 @@ struct MessageAnchor {
     row: usize,
 }
 
+impl MessageAnchor {
+    /// If the message was to or from `server` and has been dropped, returns the row of the next such message. Without
+    /// one, returns the row of the dropped message, so that a repeated key cannot drop another server's.
+    fn row_after_drop(self, simulation: &Simulation, server: NodeId) -> Option<usize> {
+        let (position, dropped) =
+            simulation.feed().lost().enumerate().find(|(_, lost)| lost.number == self.number)?;
+        if dropped.why != Loss::Dropped || ![dropped.from, dropped.to].contains(&server) {
+            return None;
+        }
+        let is_alike = |flight: &InFlight| {
+            let envelope = &flight.envelope;
+            server == if dropped.to == server { envelope.to } else { envelope.from }
+        };
+        let cluster = simulation.view();
+        let below = cluster.flights_by_arrival(self.row).position(is_alike);
+        let next = below.map(|offset| self.row + offset);
+        let next = next.or_else(|| cluster.flights_by_arrival(0).position(is_alike));
+        Some(next.unwrap_or(cluster.flight_count() + position))
+    }
+}
+
 impl Cursors {
     pub(super) fn scroll(&self, pane: Pane) -> Scroll {
         self.scrolls[pane as usize]
@@ -30,20 +53,23 @@ impl Cursors {
     }
 
     /// Keeps the Network pane's cursor on its message when the list is reordered. If the message is no longer in flight,
-    /// the cursor stays on its row, so that a repeated key works through the list.
-    pub(crate) fn track_message(&mut self, cluster: ClusterView<'_>, focus: Pane) {
+    /// the cursor stays on its row, so that a repeated key works through the list. After a drop, it stays with `server`'s
+    /// messages.
+    pub(crate) fn track_message(&mut self, simulation: &Simulation, focus: Pane, server: NodeId) {
+        let cluster = simulation.view();
         let anchor = self.message_anchor.take();
         if focus != Pane::Network {
             return;
         }
         let cursor = &mut self.scroll_mut(Pane::Network).cursor;
         // If the rows differ, the user has chosen another message.
-        if let Some(anchor) = anchor.filter(|anchor| anchor.row == *cursor)
-            && cluster.message_in_flight(anchor.number).is_some()
-            && let Some(row) =
+        if let Some(anchor) = anchor.filter(|anchor| anchor.row == *cursor) {
+            let row = if cluster.message_in_flight(anchor.number).is_some() {
                 cluster.flights_by_arrival(0).position(|it| it.number == anchor.number)
-        {
-            *cursor = row;
+            } else {
+                anchor.row_after_drop(simulation, server)
+            };
+            *cursor = row.unwrap_or(*cursor);
         }
         let row = *cursor;
         let selected = cluster.flights_by_arrival(row).next();

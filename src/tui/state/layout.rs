@@ -260,6 +260,14 @@ impl Layout {
         }
     }
 
+    /// Shortens or removes the panes whose last rows are covered by `cover`.
+    pub(crate) fn make_room_for(&mut self, cover: Rect) {
+        for placed in self.places.iter_mut().filter(|placed| placed.area.intersects(cover)) {
+            placed.area.height = cover.y.saturating_sub(placed.area.y);
+        }
+        self.places.retain(|placed| !placed.area.is_empty());
+    }
+
     /// Whether an RPC would leave the Why pane with fewer rows than usual.
     pub(crate) fn is_tight_for_rpc(&self) -> bool {
         self.completions.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN

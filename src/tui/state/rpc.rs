@@ -50,7 +50,7 @@ struct Stepping {
     moment: Moment,
     /// A key has asked for a step that may not be done yet.
     is_pending: bool,
-    /// The report on the last step. `None` until a step delivers a message.
+    /// The report on the last step. `None` until a step delivers or loses a message.
     report: Option<RpcReport>,
     /// The message that was selected at that step. It is cleared when the selection changes.
     selected: Option<MessageNumber>,
@@ -60,7 +60,13 @@ impl RpcReports {
     /// The last step's report. `None` if the selection has moved to the message `selected` since that step.
     pub(crate) fn last_step(&self, selected: Option<MessageNumber>) -> Option<&RpcReport> {
         let stepping = self.stepping.as_ref()?;
-        stepping.report.as_ref().filter(|_| selected.is_none() || selected == stepping.selected)
+        let report = stepping.report.as_ref()?;
+        let lost = report.lost.map(|lost| lost.number);
+        [None, stepping.selected, lost].contains(&selected).then_some(report)
+    }
+
+    pub(crate) fn is_stepping(&self) -> bool {
+        self.stepping.is_some()
     }
 
     /// Expects a step from this moment. The previous report stays until the run has moved.
@@ -70,18 +76,18 @@ impl RpcReports {
         self.stepping = Some(Box::new(Stepping { moment, is_pending: true, report, selected }));
     }
 
-    /// Continues after the step that led to this moment. Its report is shown only if it delivered a message.
+    /// Continues after the step that led to this moment. Its report is shown only if it delivered or lost a message.
     pub(crate) fn resume_stepping(
         &mut self,
         moment: Moment,
         selected: Option<MessageNumber>,
         report: Option<RpcReport>,
     ) {
-        let report = report.filter(|report| report.delivered.is_some());
+        let report = report.filter(RpcReport::is_about_message);
         self.stepping = Some(Box::new(Stepping { moment, is_pending: false, report, selected }));
     }
 
-    /// Hides the report until another step delivers a message.
+    /// Hides the report until another step delivers or loses a message.
     pub(crate) fn close_last_step(&mut self) {
         if let Some(stepping) = &mut self.stepping {
             stepping.report = None;
@@ -102,7 +108,7 @@ impl RpcReports {
         let Some(stepping) = &mut self.stepping else { return false };
         if stepping.moment != here {
             let was_shown = stepping.report.is_some();
-            stepping.report = describe().filter(|report| was_shown || report.delivered.is_some());
+            stepping.report = describe().filter(|report| was_shown || report.is_about_message());
             stepping.moment = here;
             stepping.selected = selected;
         } else if stepping.selected != selected {

@@ -41,7 +41,9 @@ impl Comparison {
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
             None => return Some(view.repair_checks()?.comparison(view)),
-            Some(FrameSubject::Step(_) | FrameSubject::Other) => return None,
+            Some(FrameSubject::Lost(..) | FrameSubject::Step(_) | FrameSubject::Other) => {
+                return None;
+            }
             Some(FrameSubject::Message(message)) => {
                 match MessageSummary::of(&message.flight.envelope) {
                     MessageSummary::Vote(last)

@@ -103,13 +103,13 @@ impl Disclosure {
     /// Whether a message may show its verdict: the yes or no of a vote reply, or the no of another reply. True for a
     /// message that has none.
     pub(crate) fn may_show_verdict(self, flight: &InFlight) -> bool {
-        if self.verdicts {
-            return true;
-        }
-        let envelope = &flight.envelope;
-        let is_vote =
-            matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply);
-        !is_vote && MessageSummary::of(envelope).is_yes() != Some(false)
+        self.verdicts || self.may_show_verdict_of(MessageSummary::of(&flight.envelope))
+    }
+
+    /// Like [`Self::may_show_verdict`], for a message that need not be in flight.
+    pub(crate) fn may_show_verdict_of(self, summary: MessageSummary) -> bool {
+        let is_vote = matches!(summary.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply);
+        self.verdicts || (!is_vote && summary.is_yes() != Some(false))
     }
 
     /// What a heading says in place of contents that need [`Self::explanations`]. `None` if they are shown.

@@ -17,6 +17,11 @@ impl View<'_> {
 
     /// The extent of a pane's list. Empty if the pane is not visible.
     pub(crate) fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
+        if pane == Pane::Network
+            && let Some(list) = self.list_beside_ring(layout)
+        {
+            return self.message_list_extent(below_heading(list));
+        }
         let area = if pane.is_fixed() {
             Some(layout.inner(pane))
         } else {

@@ -6,7 +6,7 @@
 //! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`layer`] is an entry in the stack that decides who gets an input.
-//! - [`measures`] has the sizes that depend on the layout.
+//! - [`measures`] has the sizes that depend on the layout, and [`message_list`] the place of the list of messages.
 //! - [`subject`] decides which message a frame is about.
 //! - A [`sheet`] is a pane that consists of text rows.
 //! - [`wording`] turns values and events into text.
@@ -19,6 +19,7 @@ pub(crate) mod keymap;
 mod layer;
 pub(crate) mod log_check;
 pub(crate) mod measures;
+pub(crate) mod message_list;
 mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod prose;

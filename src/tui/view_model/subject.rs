@@ -8,10 +8,14 @@ use super::prose::Prose;
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::transport::{InFlight, MessageNumber};
+use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
-use crate::sim::explain::rpc::RpcReport;
+use crate::sim::explain::rpc::{LostRpc, RpcReport};
 use crate::tui::state::Pane;
+
+/// The most events of the feed that are searched for the loss of a selected message.
+const LOSS_LOOK_BACK_MAX: usize = 256;
 
 /// What a play's page is about. Unlike a [`FrameSubject`] it borrows nothing, so a view can cache it.
 #[derive(Clone, Copy)]
@@ -26,7 +30,9 @@ pub(super) enum PageSubject {
 #[derive(Clone, Copy)]
 pub(crate) enum FrameSubject<'a> {
     Message(SubjectMessage<'a>),
-    /// The events of a step that delivered no message, such as a timeout.
+    /// A lost message, with the events of the step that lost it, as far as they are known.
+    Lost(LostRpc, &'a [ClusterEvent]),
+    /// The events of a step that neither delivered nor lost a message, such as a timeout.
     Step(&'a [ClusterEvent]),
     /// Something else that no comparison belongs to: the details of an earlier step, or a page that is not about
     /// appends.
@@ -36,17 +42,37 @@ pub(crate) enum FrameSubject<'a> {
 #[derive(Clone, Copy)]
 pub(crate) struct SubjectMessage<'a> {
     pub(crate) flight: &'a InFlight,
-    /// Whether it has reached its receiver, which may be down. Otherwise it is still in flight.
+    /// Whether it has reached its receiver. Otherwise it is still in flight.
     pub(crate) has_arrived: bool,
     /// The events of the step that delivered it or, while it is in flight, of the step that sent it.
     pub(crate) events: &'a [ClusterEvent],
 }
 
-impl<'a> SubjectMessage<'a> {
-    fn delivered(report: &'a RpcReport) -> Option<Self> {
-        Some(Self { flight: report.delivered.as_ref()?, has_arrived: true, events: &report.events })
+impl<'a> FrameSubject<'a> {
+    fn of_step(report: &'a RpcReport) -> Self {
+        let events = &report.events;
+        match (&report.delivered, report.lost) {
+            (Some(flight), _) => {
+                Self::Message(SubjectMessage { flight, has_arrived: true, events })
+            }
+            (None, Some(lost)) => Self::Lost(lost, events),
+            (None, None) => Self::Step(events),
+        }
     }
 
+    /// The sender and the receiver, if the subject is a message, lost or not.
+    fn link(self) -> Option<(NodeId, NodeId)> {
+        match self {
+            Self::Message(message) => {
+                Some((message.flight.envelope.from, message.flight.envelope.to))
+            }
+            Self::Lost(lost, _) => Some((lost.from, lost.to)),
+            Self::Step(_) | Self::Other => None,
+        }
+    }
+}
+
+impl SubjectMessage<'_> {
     /// Whether a server is the sender or the receiver.
     pub(crate) fn involves(self, server: NodeId) -> bool {
         [self.flight.envelope.from, self.flight.envelope.to].contains(&server)
@@ -56,13 +82,6 @@ impl<'a> SubjectMessage<'a> {
     pub(crate) fn requester(self) -> NodeId {
         let envelope = &self.flight.envelope;
         if envelope.message.kind().is_reply() { envelope.to } else { envelope.from }
-    }
-
-    /// Whether it was lost on arrival, because its receiver is down.
-    pub(crate) fn is_lost(self) -> bool {
-        self.events.iter().any(
-            |event| matches!(event.fact, Fact::Lost { number, .. } if number == self.flight.number),
-        )
     }
 
     /// What the receiver decided. Empty while the message is in flight.
@@ -103,31 +122,34 @@ impl<'a> View<'a> {
             return Some(FrameSubject::Other);
         }
         if let Some(report) = step {
-            return Some(match SubjectMessage::delivered(report) {
-                Some(message) => FrameSubject::Message(message),
-                None => FrameSubject::Step(&report.events),
-            });
+            return Some(FrameSubject::of_step(report));
         }
         if let Some(flight) = self.listed_message() {
             return Some(FrameSubject::Message(self.subject_in_flight(flight)));
+        }
+        if let Some(lost) = self.listed_loss() {
+            return Some(self.subject_of_loss(lost));
         }
         Some(match self.page_subject()? {
             PageSubject::InFlight(number) => FrameSubject::Message(
                 self.subject_in_flight(self.cluster.message_in_flight(number)?),
             ),
-            PageSubject::Delivered => {
-                FrameSubject::Message(SubjectMessage::delivered(self.ui.rpcs.page_delivery.get()?)?)
-            }
+            PageSubject::Delivered => FrameSubject::of_step(self.ui.rpcs.page_delivery.get()?),
             PageSubject::Other => FrameSubject::Other,
         })
     }
 
-    /// The subject of the frame, if it is a message.
+    /// The subject of the frame, if it is a message that is in flight or has arrived.
     pub(crate) fn subject_message(&self) -> Option<SubjectMessage<'a>> {
         match self.subject()? {
             FrameSubject::Message(message) => Some(message),
-            FrameSubject::Step(_) | FrameSubject::Other => None,
+            FrameSubject::Lost(..) | FrameSubject::Step(_) | FrameSubject::Other => None,
         }
+    }
+
+    /// The sender and the receiver of the frame's subject, if that is a message, lost or not.
+    pub(crate) fn subject_link(&self) -> Option<(NodeId, NodeId)> {
+        self.subject()?.link()
     }
 
     /// Returns the report on the user's last step. `None` if the user has turned to a different message since then, or
@@ -144,8 +166,24 @@ impl<'a> View<'a> {
         if self.is_in_message_list() { self.selected_message() } else { None }
     }
 
+    /// Like [`Self::listed_message`], for a lost one.
+    fn listed_loss(&self) -> Option<&'a LostMessage> {
+        if self.is_in_message_list() { self.selected_loss() } else { None }
+    }
+
+    /// The number of the message under the list's cursor, lost or not.
     pub(crate) fn listed_number(&self) -> Option<MessageNumber> {
-        self.listed_message().map(|flight| flight.number)
+        let in_flight = self.listed_message().map(|flight| flight.number);
+        in_flight.or_else(|| self.listed_loss().map(|lost| lost.number))
+    }
+
+    fn subject_of_loss(&self, message: &LostMessage) -> FrameSubject<'a> {
+        let LostMessage { number, from, to, why, said, .. } = *message;
+        let Some((term, summary)) = said else { return FrameSubject::Other };
+        let lost = LostRpc { number, from, to, term, summary, why };
+        let mut recent = self.simulation.feed().newest_first().take(LOSS_LOOK_BACK_MAX);
+        let event = recent.find(|event| lost.is_lost_in(event));
+        FrameSubject::Lost(lost, event.map(std::slice::from_ref).unwrap_or_default())
     }
 
     fn subject_in_flight(&self, flight: &'a InFlight) -> SubjectMessage<'a> {
@@ -169,9 +207,10 @@ impl PageSubject {
             return Some(Self::InFlight(number));
         }
         let mut servers = pointers.iter().flat_map(|pointer| pointer.servers.iter());
-        if let Some(message) = view.ui.rpcs.page_delivery.get().and_then(SubjectMessage::delivered)
+        let delivery = view.ui.rpcs.page_delivery.get().map(FrameSubject::of_step);
+        if let Some((from, to)) = delivery.and_then(FrameSubject::link)
             && !pointers.is_empty()
-            && servers.all(|server| message.involves(server))
+            && servers.all(|server| [from, to].contains(&server))
         {
             return Some(Self::Delivered);
         }

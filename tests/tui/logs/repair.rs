@@ -122,7 +122,7 @@ fn appends_that_follow_each_other_are_not_a_repair() {
     window.line("submit x=2; submit x=3; submit x=4").misses("»");
     assert_stores_show(&mut window, &["x=1"; 5]);
     // Until the first of them is lost.
-    window.line("drop s1->s3 append").sees("#3, term 1; s3 must check");
+    window.line("drop s1->s3 append").keys("Esc").sees("#3, term 1; s3 must check");
     assert!(window.row("s3").contains("»·«"), "{}", window.shown());
 }
 

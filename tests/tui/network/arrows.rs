@@ -80,6 +80,7 @@ fn a_single_message_points_at_its_receiver_on_every_link() {
             let drops: Vec<_> = others.map(|other| format!("drop s{from}->s{other}")).collect();
             let mut window =
                 after(servers, &format!("set delay 3; elect s{from}; {}", drops.join("; ")));
+            window.keys("Esc");
             for _ in 0..2 {
                 for (size, is_ascii) in
                     SIZES.iter().flat_map(|size| [(*size, false), (*size, true)])
@@ -138,5 +139,5 @@ fn in_a_crowd_no_arrow_points_at_a_server_that_gets_no_message() {
 fn a_request_within_a_group_does_not_point_across_the_wall() {
     let line = "split 15|23467; elect s7; drop s7->s3; drop s7->s4; drop s7->s6";
     let mut window = after(7, line).sized(120, 40);
-    assert_eq!(targets(&mut window), [2], "\n{}", window.shown());
+    assert_eq!(targets(window.keys("Esc")), [2], "\n{}", window.shown());
 }

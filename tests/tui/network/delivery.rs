@@ -42,7 +42,11 @@ fn a_message_key_first_selects_a_message() {
 #[test]
 fn a_message_can_be_selected_from_the_list_and_delivered() {
     let mut window = first_task("lessons/nobody-wins");
-    window.keys("1 t 2 t 3 t Tab").sees("s1▸s2 vote request").sees("s3▸s5 vote request");
+    window.keys("1 t 2 t 3 t Tab").sees("s1▸s2 vote request");
+    window
+        .keys("End")
+        .sees("s3▸s5 vote request")
+        .press_until("Up", |it| it.shown().contains("s2▸s5"));
     choose_from_menu(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass_ticks(2);
     assert!(matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. })));
 }

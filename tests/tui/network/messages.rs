@@ -40,7 +40,7 @@ fn a_label_shows_the_message_that_arrives_first_and_counts_the_others_on_its_lin
     for (width, height) in SIZES {
         for (delay, label) in [("", "vote? +1"), ("delay s3->s1 vote 5;", "no +1")] {
             let line = format!("elect s1 s3; {delay} deliver s1->s3; drop s1->s2; drop s3->s2");
-            let picture = network_lines(&mut after(3, &line).sized(width, height)).concat();
+            let picture = network_lines(after(3, &line).sized(width, height).keys("Esc")).concat();
             assert!(picture.contains(label), "{picture}");
             assert_eq!(picture.matches(|sign| ARROWS.contains(sign)).count(), 1, "{picture}");
         }

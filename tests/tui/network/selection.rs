@@ -35,7 +35,8 @@ fn the_cursor_stays_on_its_message_when_the_list_is_reordered() {
                 assert_eq!(window.keys(key).app.selected_message(), selected, "{key} of {keys}");
             }
             assert_eq!(window.line("drop s1->s2 all").app.selected_message(), selected);
-            window.sees("▌s1▸s3");
+            let number = selected.expect("a message is selected").to_string();
+            window.sees(&format!("▌{number:<5} s1▸s3"));
         }
     }
 }
@@ -64,7 +65,8 @@ fn the_list_shows_when_each_message_arrives() {
             ("set delay 7; elect s1", "vote request"),
             ("elect s1; settle; submit a=b; set delay 7; tick", "append reply: yes"),
         ] {
-            let lines = network_lines(after(3, line).sized(width, height).keys("Tab"));
+            let lines = after(3, line).sized(width, height).keys("Tab").shown();
+            let lines: Vec<_> = lines.lines().filter(|it| it.contains("▸s")).collect();
             let times: Vec<_> = lines.iter().filter_map(|it| it.split(name).nth(1)).collect();
             assert!(times.len() >= 2 && times.iter().all(|it| it.contains('7')), "{lines:#?}");
         }

@@ -196,7 +196,7 @@ fn faults_are_named_instead_of_a_reply() {
     assert!(now(&mut window).last().is_some_and(|line| line.starts_with("s2 crashes")));
     TestWindow::of(3)
         .keys("3 x 1 t e e")
-        .sees("lastLogTerm 0 the vote request m2 from s1 to s3 is lost because s3 is down");
+        .sees("s1 → s3 RequestVote term 1 lastLogIndex 0 lastLogTerm 0 lost because s3 is down");
 }
 
 #[test]

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 
 const STEPS: usize = 60;
 const SIZES: [(u16, u16); 6] = [(80, 24), (100, 28), (120, 30), (120, 40), (150, 36), (200, 50)];
-const ACTIONS: [&str; 8] = [
+pub const ACTIONS: [&str; 8] = [
     "submit Fruit=kiwi",
     "submit NODE Town=Ulm",
     "elect NODE",
@@ -110,7 +110,7 @@ impl Delivery {
     }
 }
 
-fn sending(events: &[ClusterEvent], message: MessageNumber) -> (u64, u64, MessageSummary) {
+pub fn sending(events: &[ClusterEvent], message: MessageNumber) -> (u64, u64, MessageSummary) {
     let found = events.iter().find_map(|event| match event.fact {
         Fact::Sent { number, to, brief, .. } if number == message => {
             Some((event.node?.0, to.0, brief))
@@ -121,12 +121,11 @@ fn sending(events: &[ClusterEvent], message: MessageNumber) -> (u64, u64, Messag
     found.expect("a message that arrives was sent")
 }
 
-fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
+pub fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
     choices[usize::try_from(rng.range(1..=choices.len() as u64)).expect("it is small") - 1]
 }
 
-fn random_window(seed: u64, rng: &mut SeededRng) -> TestWindow {
-    let servers = 2 + seed % 8;
+pub fn random_window(seed: u64, servers: u64, rng: &mut SeededRng) -> TestWindow {
     let mut lines = vec![format!("new cluster {servers}; seed {seed}")];
     for setting in ["pipeline on", "delay 1..4", "duplicate 20", "loss 10", "prevote on", "batch 2"]
     {
@@ -191,7 +190,7 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
     let mut kinds = BTreeSet::new();
     for seed in 0..short_or_long(16, 64) {
         let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
-        let mut window = random_window(seed, &mut rng);
+        let mut window = random_window(seed, 2 + seed % 8, &mut rng);
         let servers = window.view().node_count() as u64;
         let mut areas: Option<[Rect; 3]> = None;
         for _ in 0..STEPS {

@@ -1,6 +1,6 @@
 //! Describes the messages that a step received and sent, using the paper's names for their arguments.
 
-use super::{Delivery, Importance, ObservedStep, RpcRow, hints};
+use super::{Delivery, Importance, LostRpc, ObservedStep, RpcRow, hints};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::Entries;
 use crate::raft::node::Event;
@@ -19,8 +19,8 @@ pub(super) fn received_rows(delivery: &Delivery<'_>) -> [RpcRow; 2] {
     let remark = repetition_label(delivery).map(|word| format!(" ({word})")).unwrap_or_default();
     let title = format!("{from} → {to}  {}{remark}", name(summary.kind()));
     let entries = match message {
-        Message::AppendEntries(append) => &append.entries,
-        _ => &Entries::NONE,
+        Message::AppendEntries(append) => Some(&append.entries),
+        _ => None,
     };
     let fields = arguments(*term, summary, entries);
     [
@@ -75,7 +75,7 @@ fn describe_entries(entries: &Entries) -> String {
     }
 }
 
-fn name(kind: MessageKind) -> &'static str {
+pub(super) fn name(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::Vote => "RequestVote",
         MessageKind::VoteReply => "RequestVote reply",
@@ -89,11 +89,12 @@ fn name(kind: MessageKind) -> &'static str {
     }
 }
 
-/// Lists a message's fields that the paper defines, except `leaderId` and `candidateId`, which equal the sender.
-fn arguments(
+/// Lists a message's fields that the paper defines, except `leaderId` and `candidateId`, which equal the sender. Without
+/// `entries`, an append's entries are given by their indexes alone.
+pub(super) fn arguments(
     term: Term,
     summary: MessageSummary,
-    entries: &Entries,
+    entries: Option<&Entries>,
 ) -> Vec<(&'static str, String)> {
     let mut fields = vec![("term", term.to_string())];
     match summary {
@@ -110,7 +111,14 @@ fn arguments(
         | MessageSummary::RoundHeartbeat { prev, commit, .. } => {
             fields.push(("prevLogIndex", prev.index.to_string()));
             fields.push(("prevLogTerm", prev.term.to_string()));
-            fields.push(("entries", describe_entries(entries)));
+            let entries = match (entries, summary) {
+                (Some(entries), _) => describe_entries(entries),
+                (None, MessageSummary::Append { count: count @ 1.., .. }) => {
+                    words::entries(prev.index.next(), prev.index.plus(count))
+                }
+                (None, _) => describe_entries(&Entries::NONE),
+            };
+            fields.push(("entries", entries));
             fields.push(("leaderCommit", commit.to_string()));
         }
         MessageSummary::AppendReply { outcome, .. }
@@ -142,20 +150,25 @@ enum Fate {
     Lost(Loss),
 }
 
-/// Describes what a step sent: first each reply with its fields, then the requests, grouped by RPC name.
+/// Describes what a step sent: first each reply with its fields, then the requests, grouped by RPC name. Leaves
+/// out `lost`, which has rows of its own.
 pub(super) fn sent_rows(
     step: ObservedStep<'_>,
     sender: NodeId,
     delivery: Option<&Delivery<'_>>,
+    lost: Option<LostRpc>,
 ) -> Vec<RpcRow> {
     let mut rows = Vec::new();
     let mut broadcasts: Vec<((&str, Fate), NodeSet)> = Vec::new();
     for (Outgoing { to, term, summary }, fate) in outgoing(step, sender, delivery.is_some()) {
+        if lost.is_some_and(|it| (it.to, it.summary, Fate::Lost(it.why)) == (to, summary, fate)) {
+            continue;
+        }
         let receiver = NodeSet::from_iter([to]);
         let key = (name(summary.kind()), fate);
         if summary.kind().is_reply() {
             let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
-            rows.push(RpcRow { fields: arguments(term, summary, &Entries::NONE), ..row });
+            rows.push(RpcRow { fields: arguments(term, summary, None), ..row });
             rows.extend(delivery.and_then(|delivery| hints::hint_row(delivery, summary)));
             if let Some(clause) = fate_clause(fate, sender, receiver) {
                 rows.push(RpcRow::new(Importance::Decisive, format!("the reply {clause}")));

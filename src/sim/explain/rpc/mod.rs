@@ -1,9 +1,11 @@
 //! Describes one step of a cluster in the terms of Figure 2: the RPC that arrived, and what its receiver did and sent.
 //!
 //! Every outcome comes from the step's events. The cluster before and after the step only supplies values that no event
-//! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, and [`messages`] the arguments.
+//! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, [`messages`] the arguments,
+//! and [`losses`] a message that never arrived.
 
 mod hints;
+mod losses;
 mod messages;
 mod replies;
 mod requests;
@@ -16,19 +18,27 @@ use crate::raft::node::{Event, RuleName};
 use crate::raft::transport::{Envelope, InFlight, Message, MessageKind, MessageNumber};
 use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
+pub(crate) use losses::LostRpc;
 pub(crate) use row::{Importance, RpcRow};
 
 /// The description of a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RpcReport {
-    /// The message that was delivered. `None` for a step between deliveries, such as a timeout.
+    /// The message that was delivered. `None` for a step between deliveries, such as a timeout or a loss.
     pub(crate) delivered: Option<InFlight>,
+    /// The message that was lost, in a step that delivered none.
+    pub(crate) lost: Option<LostRpc>,
     pub(crate) events: Vec<ClusterEvent>,
     pub(crate) rows: Vec<RpcRow>,
     is_pipelining: bool,
 }
 
 impl RpcReport {
+    /// Whether the step delivered or lost a message.
+    pub(crate) fn is_about_message(&self) -> bool {
+        self.delivered.is_some() || self.lost.is_some()
+    }
+
     /// The part of the paper or dissertation that specifies the delivered RPC. Returns `pipelined` instead of
     /// `Figure 2` if pipelining is on, because the indexes then differ from the figure's.
     pub(crate) fn source(&self) -> Option<&'static str> {
@@ -63,17 +73,21 @@ pub(crate) struct ObservedStep<'a> {
     pub(crate) sending: &'a [ClusterEvent],
     /// Explains an event. The caller supplies this, because the wording depends on who is controlling the cluster.
     pub(crate) explain: &'a dyn Fn(&ClusterEvent) -> Explanation,
+    /// Whether the report may say what happens if only time passes after the step.
+    pub(crate) may_predict: bool,
 }
 
 impl<'a> ObservedStep<'a> {
     /// Describes the step; `None` if nothing happened in it.
     pub(crate) fn report(self) -> Option<RpcReport> {
         let first_event = self.events.first()?;
-        let delivery = self.delivery();
+        let lost = LostRpc::of(self);
+        let delivery = self.delivery().filter(|_| lost.is_none());
         let mut rows = match &delivery {
             Some(delivery) => delivery.rows(),
             None => self.outcome_rows(),
         };
+        rows.extend(lost.into_iter().flat_map(|lost| lost.rows(self)));
         for rule in self.events.iter().filter_map(|event| event.off) {
             // Say "was" if the rule is on again: votes that were counted twice while it was off still count.
             let verb = if self.before.rules().is_on(rule) { "was" } else { "is" };
@@ -84,7 +98,7 @@ impl<'a> ObservedStep<'a> {
             }
         }
         if let Some(sender) = first_event.node {
-            rows.extend(messages::sent_rows(self, sender, delivery.as_ref()));
+            rows.extend(messages::sent_rows(self, sender, delivery.as_ref(), lost));
         }
         // A crash that begins the step is its outcome, and has a row already.
         if let Some(crash) = self.events[1..].iter().find(|event| event.fact.is_crash()) {
@@ -93,7 +107,7 @@ impl<'a> ObservedStep<'a> {
         let delivered = delivery.and_then(|it| self.before.message_in_flight(it.number)).cloned();
         RpcRow::mark_continuations(&mut rows);
         let is_pipelining = self.before.rules().is_pipelining();
-        Some(RpcReport { delivered, events: self.events.to_vec(), rows, is_pipelining })
+        Some(RpcReport { delivered, lost, events: self.events.to_vec(), rows, is_pipelining })
     }
 
     fn delivery(self) -> Option<Delivery<'a>> {
@@ -112,6 +126,7 @@ impl<'a> ObservedStep<'a> {
                 // Other rows cover these.
                 Fact::Delivered { .. }
                 | Fact::Sent { .. }
+                | Fact::Lost { .. }
                 | Fact::Node(
                     Event::TermAdopted { .. }
                     | Event::Follows { .. }

@@ -70,6 +70,9 @@ impl App {
     /// Performs an action on the selected message, if there is one.
     pub(crate) fn act_on_message(&mut self, action: MessageAction) {
         if let Some(number) = self.selected_message() {
+            if action == MessageAction::Drop {
+                self.prepare_step_report();
+            }
             self.act(Action::Message(MessageChoice::Number(number), Pick::First, action));
         }
     }

@@ -66,7 +66,10 @@ impl App {
     /// Scrolls the open overlay, or else the pane under the mouse.
     pub(crate) fn scroll_with_wheel(&mut self, up: bool, position: Position) {
         if self.ui.pane_in_use().is_fixed() {
-            let hovered = self.layout.pane_at(position).map(|placed| placed.pane);
+            let hovered = match self.view().list_beside_ring(&self.layout) {
+                Some(list) if list.contains(position) => Some(Pane::Network),
+                _ => self.layout.pane_at(position).map(|placed| placed.pane),
+            };
             let Some(pane) = hovered.filter(|pane| pane.can_have_focus()) else { return };
             self.ui.focus_pane(pane);
         }

@@ -32,7 +32,7 @@ impl App {
 
     pub(in crate::tui::app) fn track_selected_message(&mut self) {
         let focus = self.ui.focused_pane();
-        self.ui.cursors.track_message(self.simulation.view(), focus);
+        self.ui.cursors.track_message(&self.simulation, focus, self.ui.selected);
     }
 
     /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.

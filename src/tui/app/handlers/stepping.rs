@@ -5,7 +5,7 @@ use crate::session::Simulation;
 use crate::session::next_message::{NoMessage, SilenceReason};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, MessageAction, Pick};
-use crate::sim::cluster::event::{Cause, EventId, Loss};
+use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
@@ -67,7 +67,7 @@ impl App {
         self.ui.rpcs.expect_step(self.simulation.history().here());
     }
 
-    /// Shows the RPC if the last action before this moment was a step or a single delivery.
+    /// Shows the RPC if the last action before this moment was a step, or delivered or dropped a single message.
     pub(in crate::tui::app) fn resume_stepping(&mut self) {
         if self.ui.is_running
             || self.simulation.is_live()
@@ -75,11 +75,14 @@ impl App {
         {
             return;
         }
-        let is_by_hand = |action: &Action| matches!(action, Action::Step(_)) || is_delivery(action);
+        let is_by_hand = |action: &Action| {
+            matches!(action, Action::Step(_)) || is_delivery(action) || is_drop(action)
+        };
         if self.last_action().is_some_and(is_by_hand) && !self.simulation.is_at_text() {
             let moment = self.simulation.history().here();
             let selected = self.view().listed_number();
-            self.ui.rpcs.resume_stepping(moment, selected, describe_latest_step(&self.simulation));
+            let report = describe_latest_step(&self.simulation, self.view().shows().advice);
+            self.ui.rpcs.resume_stepping(moment, selected, report);
         }
     }
 
@@ -94,8 +97,10 @@ impl App {
 
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
     pub(in crate::tui::app) fn refresh_stepping(&mut self) {
-        let describe = || describe_latest_step(&self.simulation);
-        let selected = self.view().listed_number();
+        let view = self.view();
+        let selected = view.listed_number();
+        let shows_advice = self.ui.rpcs.is_stepping() && view.shows().advice;
+        let describe = || describe_latest_step(&self.simulation, shows_advice);
         let is_stepping =
             self.ui.rpcs.refresh_stepping(&self.simulation, self.ui.is_running, selected, describe);
         // Wait until the statement ends, or every frame would rebuild the report.
@@ -110,13 +115,17 @@ impl App {
         let history = simulation.history();
         let here = history.here();
         let event = self.message_event_in_details().map(|id| (here.branch, id));
-        let describe = |(_, id)| describe_step(simulation, &history.step_of(id).ok()?);
+        let may_predict = false;
+        let describe = |(_, id)| describe_step(simulation, &history.step_of(id).ok()?, may_predict);
         self.ui.rpcs.past_delivery.refresh(event, describe);
 
         let follows_delivery =
             self.last_action().is_some_and(is_delivery) && simulation.is_first_text_of_moment();
         let moment = follows_delivery.then_some(here);
-        self.ui.rpcs.page_delivery.refresh(moment, |_| describe_latest_step(simulation));
+        self.ui
+            .rpcs
+            .page_delivery
+            .refresh(moment, |_| describe_latest_step(simulation, may_predict));
 
         let in_flight = self.view().subject_message().filter(|message| !message.has_arrived);
         let message = in_flight.map(|message| (here.branch, message.flight.number));
@@ -139,11 +148,31 @@ fn is_delivery(action: &Action) -> bool {
     matches!(action, Action::Message(_, Pick::First | Pick::Last, MessageAction::Deliver))
 }
 
-fn describe_latest_step(simulation: &Simulation) -> Option<RpcReport> {
-    describe_step(simulation, &simulation.history().latest_step().ok()?)
+/// Whether an action drops a single message.
+fn is_drop(action: &Action) -> bool {
+    matches!(action, Action::Message(_, Pick::First | Pick::Last, MessageAction::Drop))
 }
 
-fn describe_step(simulation: &Simulation, step: &StepRecord) -> Option<RpcReport> {
+/// Whether going forward only lets time pass. A play, chaos or a recorded action could contradict a prediction.
+fn is_predictable(simulation: &Simulation) -> bool {
+    !simulation.narrator().can_continue()
+        && !simulation.would_leave_story()
+        && !simulation.view().is_replay()
+        && simulation.chaos.is_none()
+        && simulation.repeated_action().is_none()
+}
+
+fn describe_latest_step(simulation: &Simulation, shows_advice: bool) -> Option<RpcReport> {
+    let step = simulation.history().latest_step().ok()?;
+    let has_loss = step.events.iter().any(|event| matches!(event.fact, Fact::Lost { .. }));
+    describe_step(simulation, &step, has_loss && shows_advice && is_predictable(simulation))
+}
+
+fn describe_step(
+    simulation: &Simulation,
+    step: &StepRecord,
+    may_predict: bool,
+) -> Option<RpcReport> {
     let sending = match step.events.first()?.cause {
         // When following server processes, the step that sent the message may no longer be in the history.
         Cause::Message(number) => {
@@ -157,6 +186,7 @@ fn describe_step(simulation: &Simulation, step: &StepRecord) -> Option<RpcReport
         after: step.after.view(),
         sending: &sending,
         explain: &|event| simulation.explain(event),
+        may_predict,
     };
     observed.report()
 }

@@ -93,8 +93,9 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         return Heading { says, ..Heading::default() };
     }
     let total = view.cluster.flight_count();
-    let (wordings, is_routine) = if let Some(subject) = view.subject_message() {
-        (others_wordings(total - usize::from(!subject.has_arrived)), false)
+    let (wordings, is_routine) = if view.subject_link().is_some() {
+        let is_in_flight = view.subject_message().is_some_and(|message| !message.has_arrived);
+        (others_wordings(total - usize::from(is_in_flight)), false)
     } else {
         let counts = count_by_kind(view);
         (counter_wordings(&counts, total), counts.keys().all(|kind| *kind >= Kind::Heartbeat))

@@ -1,23 +1,18 @@
 //! The list of senders, from which the user chooses the message that a server receives next.
 
 use super::messages::describe;
-use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::ids::NodeId;
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::ClusterView;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::View;
+pub(crate) use crate::tui::view_model::message_list::senders;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
 /// From this width on, a row of the list names its link.
 const WIDTH_WITH_LINKS: u16 = 28;
-
-/// The servers that have a message in flight to `receiver`.
-pub(crate) fn senders(cluster: ClusterView<'_>, receiver: NodeId) -> NodeSet {
-    let envelopes = cluster.messages_in_flight().map(|flight| &flight.envelope);
-    envelopes.filter(|envelope| envelope.to == receiver).map(|envelope| envelope.from).collect()
-}
 
 /// The messages in flight on a link, oldest first.
 pub(crate) fn on_link(
@@ -42,16 +37,12 @@ pub(crate) fn key_of(sender: NodeId) -> Option<Key> {
     char::from_digit(u32::try_from(sender.0).ok()?, 10).map(Key::char)
 }
 
-/// The list has a row for each sender, below a blank one.
-pub(super) fn height(view: &View<'_>, receiver: NodeId) -> u16 {
-    cells(senders(view.cluster, receiver).len() + 1)
-}
-
 /// The rows of the list that show a sender. If space is short, the blank row above them is left out.
 fn rows(view: &View<'_>, receiver: NodeId, list: Rect) -> impl Iterator<Item = (u16, NodeId)> {
-    let has_blank_row = list.height >= height(view, receiver);
+    let senders = senders(view.cluster, receiver);
+    let has_blank_row = list.height > cells(senders.len());
     let first_row = u16::from(has_blank_row);
-    (first_row..list.height).zip(senders(view.cluster, receiver).iter())
+    (first_row..list.height).zip(senders.iter())
 }
 
 /// Draws each sender's digit, and the message that the digit delivers.

@@ -1,5 +1,5 @@
-//! Message list: the messages in flight, in order of arrival. It appears below the ring while the Network pane has the
-//! focus.
+//! Message list: the messages in flight, in order of arrival. It appears while the Network pane has the focus: below
+//! the ring if there is room for both, and otherwise beside the pane.
 //!
 //! After the key `<`, the list of [`inbox`] takes its place.
 
@@ -9,18 +9,14 @@ use crate::raft::transport::{InFlight, Message, MessageKind, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::state::Pane;
-use crate::tui::state::layout::split_top;
+use crate::tui::state::layout::{Layout, below_heading, split_top};
+use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-/// With fewer rows the ring is unreadable, so the list takes them all.
-const RING_HEIGHT_MIN: u16 = 7;
-/// A ring with fewer rows is hidden if the list overflows.
-const RING_HEIGHT_LARGE: u16 = 11;
 /// From this width on, a message shows its number.
 const WIDTH_WITH_DETAILS: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
@@ -62,46 +58,40 @@ impl<'a> Row<'a> {
     }
 }
 
-/// Divides the pane. There is no list while the clock runs, because it would change too fast to select from.
 pub(super) fn split(view: &View<'_>, area: Rect) -> Areas {
-    let (ring, list) = split_top(area, ring_height(view, area.height));
+    let (ring, list) = split_top(area, area.height - view.list_height_below_ring(area.height));
     Areas { ring, list }
 }
 
-fn ring_height(view: &View<'_>, pane_height: u16) -> u16 {
-    if let Some(receiver) = view.ui.receiver {
-        let height = pane_height.saturating_sub(inbox::height(view, receiver));
-        return if height < RING_HEIGHT_MIN { 0 } else { height };
-    }
-    let shows_list = view.is_in_message_list() && !view.ui.is_running && view.message_count() > 0;
-    if !shows_list {
-        return pane_height;
-    }
-    let half = pane_height.div_ceil(2);
-    let list_overflows = view.message_count() > usize::from(pane_height - half);
-    // On a small screen, showing every message matters more than the ring.
-    if half < RING_HEIGHT_MIN || (half < RING_HEIGHT_LARGE && list_overflows) { 0 } else { half }
-}
-
-/// The list's extent. If it is too long, its last row shows how many more there are.
-pub(super) fn extent(view: &View<'_>, list: Rect) -> Extent {
-    let count = view.message_count();
-    let height = usize::from(list.height);
-    let page = if count > height { height.saturating_sub(1) } else { height };
-    Extent { count, page: page.max(1) }
-}
-
 /// The index of the message at a cell of the list.
-pub(super) fn hit(view: &View<'_>, list: Rect, position: Position) -> Option<usize> {
-    let extent = extent(view, list);
+pub(crate) fn hit(view: &View<'_>, list: Rect, position: Position) -> Option<usize> {
+    let extent = view.message_list_extent(list);
     let line = usize::from(position.y - list.y);
     let index = view.ui.visible_scroll(Pane::Network, extent).top + line;
     if line < extent.page && index < extent.count { Some(index) } else { None }
 }
 
-/// The digit that a click in the pane presses, while the user chooses a sender.
-pub(crate) fn key_at(view: &View<'_>, area: Rect, position: Position) -> Option<Key> {
-    inbox::list_key(view, view.ui.receiver?, split(view, area).list, position)
+/// The digit that a click in the list presses, while the user chooses a sender.
+pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
+    let receiver = view.ui.receiver?;
+    let list = match view.list_beside_ring(layout) {
+        Some(area) => below_heading(area),
+        None => split(view, layout.inner(Pane::Network)).list,
+    };
+    inbox::list_key(view, receiver, list, position)
+}
+
+/// Draws the list with a heading of its own, outside the Network pane.
+pub(crate) fn draw_beside_ring(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    let counter = if let Some(receiver) = view.ui.receiver {
+        format!("to {receiver}")
+    } else {
+        let count = view.message_count();
+        format!("{} of {count}", view.ui.pane_cursor(Pane::Network, count) + 1)
+    };
+    let is_focused = true;
+    Heading::counting(view.theme, counter).draw("Messages", is_focused, view.theme, area, buffer);
+    draw(view, below_heading(area), buffer);
 }
 
 pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
@@ -110,13 +100,13 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
         return;
     }
     let theme = view.theme;
-    let extent = extent(view, list);
+    let extent = view.message_list_extent(list);
     let scroll = view.ui.visible_scroll(Pane::Network, extent);
     // The lost messages follow those in flight.
     let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
     let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
-    // After a step, the ring shows the delivered message, and a highlighted row would compete with it.
+    // After a step, the ring shows that step's message, and a highlighted row would compete with it.
     let highlights_cursor = view.stepped_rpc().is_none();
     for (line, row) in (0..list.height).zip(in_flight.chain(lost).take(extent.page)) {
         let is_selected = scroll.top + usize::from(line) == scroll.cursor;

@@ -3,7 +3,7 @@
 //!
 //! [`crate::tui::toolkit::ring`] computes the positions, for both drawing and clicks. A server is one of the [`cards`]. A
 //! message is one of the [`message_signs`], and [`traffic`] draws them all. If the frame is about one message, that one
-//! is a [`subject_line`], and the others fade. [`messages`] is the list below the ring.
+//! is a [`subject_line`], and the others fade. [`messages`] is the list to choose from.
 
 mod card_text;
 mod cards;
@@ -22,6 +22,7 @@ use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::links::{FaultyLink, LinkFault};
+use crate::sim::explain::rpc::LostRpc;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::dots::{Dots, Point};
@@ -42,7 +43,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Network,
     name: "Network",
     title: heading::heading,
-    rows: |view, area| messages::extent(view, messages::split(view, area).list),
+    rows: |view, area| view.message_list_extent(messages::split(view, area).list),
     draw,
     hit,
     // The list scrolls up and down only.
@@ -156,6 +157,7 @@ fn place_messages(
 ) -> (Traffic, Vec<MessageNumber>) {
     let placements = match view.subject() {
         Some(FrameSubject::Message(subject)) => beside_subject(view, ring, subject, line.is_some()),
+        Some(FrameSubject::Lost(lost, _)) => beside_loss(view, ring, lost, line.is_some()),
         Some(FrameSubject::Step(events)) => sent_in_step(view, ring, events),
         Some(FrameSubject::Other) | None => all_messages(view),
     };
@@ -224,6 +226,17 @@ fn beside_subject(
             if is_reply { MessageSign::lost(view.theme) } else { MessageSign::faint(signs.down) },
         )
     }));
+    placements
+}
+
+/// Returns a faint mark for some other messages. A lost subject that has no line gets an ordinary cross.
+fn beside_loss(view: &View<'_>, ring: &Ring, subject: LostRpc, has_line: bool) -> Vec<Placement> {
+    let LostRpc { number, from, to, .. } = subject;
+    let mut placements = Vec::new();
+    if !has_line {
+        placements.push((number, (FlightPath::lost(from, to), MessageSign::lost(view.theme))));
+    }
+    placements.extend(faint_marks(view, ring, BTreeSet::from([(from, to)])));
     placements
 }
 

@@ -1,13 +1,14 @@
 //! Draws the frame's subject as a heavy line from its sender to its receiver, with a word and an arrowhead:
-//! `━━vote?━━▶`.
+//! `━━vote?━━▶`. The line of a lost message ends in a cross.
 
 use super::cards;
-use crate::raft::transport::{InFlight, MessageKind};
+use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::line::CardLine;
 use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::subject::FrameSubject;
 use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
@@ -34,28 +35,27 @@ enum End {
 impl SubjectLine {
     /// `None` if the subject is not a message, or the cards leave no room for its line.
     pub(super) fn of(view: &View<'_>, ring: &Ring) -> Option<Self> {
-        let message = view.subject_message()?;
-        let flight = message.flight;
+        let (from, to, summary, end) = match view.subject()? {
+            FrameSubject::Message(message) => {
+                let envelope = &message.flight.envelope;
+                let end = if message.has_arrived { End::Arrived } else { End::InFlight };
+                (envelope.from, envelope.to, MessageSummary::of(envelope), end)
+            }
+            FrameSubject::Lost(lost, _) => (lost.from, lost.to, lost.summary, End::Lost),
+            FrameSubject::Step(_) | FrameSubject::Other => return None,
+        };
         let cards = cards::covered_areas(view, ring);
-        let ends =
-            [*cards.get(flight.envelope.from.slot())?, *cards.get(flight.envelope.to.slot())?];
-        let wordings = wordings(view, flight);
+        let ends = [*cards.get(from.slot())?, *cards.get(to.slot())?];
+        let wordings = wordings(view, summary);
         let widths: Vec<_> = wordings.iter().map(|wording| columns(wording)).collect();
         let route = CardLine::between(ring, &cards, ends, &widths)?;
-        let is_refusal = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
-        let word_style = if is_refusal && view.shows().may_show_verdict(flight) {
+        let is_refusal = summary.is_yes() == Some(false);
+        let word_style = if is_refusal && view.shows().may_show_verdict_of(summary) {
             view.theme.alarm()
         } else {
             view.theme.ask()
         };
         let word = words::first_that_fits(wordings, route.label.width);
-        let end = if !message.has_arrived {
-            End::InFlight
-        } else if message.is_lost() {
-            End::Lost
-        } else {
-            End::Arrived
-        };
         Some(Self { route, word, word_style, end })
     }
 
@@ -81,11 +81,10 @@ impl SubjectLine {
 }
 
 /// The words for a message, longest first. A reply names its request if there is room.
-fn wordings(view: &View<'_>, flight: &InFlight) -> Vec<String> {
-    let summary = MessageSummary::of(&flight.envelope);
+fn wordings(view: &View<'_>, summary: MessageSummary) -> Vec<String> {
     let reply = |request: &str, yes: &str| {
         let answer = match summary.is_yes() {
-            _ if !view.shows().may_show_verdict(flight) => "reply",
+            _ if !view.shows().may_show_verdict_of(summary) => "reply",
             Some(false) => "no",
             _ => yes,
         };

@@ -167,6 +167,9 @@ fn heading_offer(view: &View<'_>, width: u16) -> Option<Offer> {
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
 pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
+    if view.list_beside_ring(layout).is_some_and(|list| list.contains(position)) {
+        return None;
+    }
     if position.y + 1 == area.y {
         let offer = heading_offer(view, area.width)?;
         let start = area.x + columns("─ Now ─ ");

@@ -1,0 +1,258 @@
+//! A lost message is the subject of its frame, and choosing a message leaves the ring in view.
+
+use super::random::{ACTIONS, pick, random_window, sending};
+use super::reader::{Line, line, marks, selected_row};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
+use crate::support::window::network::cards;
+use crate::support::window::scenarios::{SIZES, after};
+use granary::cluster::event::{Cause, EventId, Fact, Loss};
+use granary::cluster::{Action, ClusterEvent, EventBuffer};
+use granary::node::Event;
+use granary::rng::{Purpose, SeededRng};
+use granary::transport::MessageKind;
+use granary::tui::panes::Pane;
+use std::collections::BTreeSet;
+
+/// s1 and s4 have one other vote each, and their requests to s3 are in flight.
+const RIVALS: &str = "1 t 4 t 2 < 1 5 < 4";
+
+fn now(window: &mut TestWindow) -> String {
+    now_lines(&window.frame()).join(" ")
+}
+
+fn lost_line(from: u64, to: u64, word: &str) -> Line {
+    Line { is_lost: true, ..Line::new(from, to, word) }
+}
+
+fn all_events(window: &TestWindow) -> Vec<ClusterEvent> {
+    let count = usize::try_from(window.view().last_event().0).expect("it is small");
+    window.app.simulation.history().events_from(EventId(1), count).expect("they happened")
+}
+
+fn links_in_flight(window: &TestWindow) -> Vec<(u64, u64)> {
+    let envelopes = window.view().messages_in_flight().map(|flight| &flight.envelope);
+    envelopes.map(|envelope| (envelope.from.0, envelope.to.0)).collect()
+}
+
+fn is_reply(kind: MessageKind) -> bool {
+    kind.name().contains("reply")
+}
+
+/// The number of ticks until a server does something that is wanted, if only time passes.
+fn ticks_until(
+    window: &TestWindow,
+    server: u64,
+    ticks_max: u64,
+    is_wanted: impl Fn(&Fact) -> bool,
+) -> Option<u64> {
+    let mut buffer = EventBuffer::default();
+    window.view().fork().act(&Action::Tick(ticks_max + 1), &mut buffer).expect("time can pass");
+    let is_at_server = |event: &&ClusterEvent| event.node.is_some_and(|node| node.0 == server);
+    let event = buffer.events.iter().filter(is_at_server).find(|event| is_wanted(&event.fact))?;
+    Some(event.tick.0 - window.view().now().0).filter(|ticks| *ticks <= ticks_max)
+}
+
+/// Compares what Now predicts with a copy of the run. Returns whether it predicts anything.
+#[track_caller]
+fn check_prediction(window: &mut TestWindow, requester: u64, peer: u64) -> bool {
+    let text = now(window);
+    let words: Vec<_> = text.split(' ').collect();
+    let count = words.windows(3).rev().find_map(|it| {
+        let is_duration = ["in", "next"].contains(&it[0]) && it[2].starts_with("tick");
+        it[1].parse::<u64>().ok().filter(|_| is_duration)
+    });
+    let Some(ticks) = count.or(text.contains("in this tick").then_some(0)) else { return false };
+    let request = ticks_until(
+        window,
+        requester,
+        ticks,
+        |fact| matches!(fact, Fact::Sent { to, brief, .. } if to.0 == peer && !is_reply(brief.kind())),
+    );
+    let is_true = if text.contains("no request") {
+        request.is_none()
+    } else if text.contains(&format!("s{requester} steps down ")) {
+        let is_step_down = |fact: &Fact| matches!(fact, Fact::Node(Event::SteppedDown { .. }));
+        ticks_until(window, requester, ticks, is_step_down) == Some(ticks)
+            && request.is_none_or(|request| request == ticks)
+    } else {
+        request == Some(ticks)
+    };
+    assert!(is_true, "{request:?}\n{}", window.shown());
+    true
+}
+
+/// Checks that the panes show one and the same of these losses. Returns its reason, and whether Now predicts anything.
+#[track_caller]
+fn assert_panes_show_one_of(window: &mut TestWindow, losses: &[&ClusterEvent]) -> (Loss, bool) {
+    let status = window.status_line();
+    window.app.ui.status = None;
+    let shown = window.shown();
+    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
+    let on_line = losses.iter().find_map(|event| match event.fact {
+        Fact::Lost { from, to, kind, why, .. } if (from.0, to.0) == (line.from, line.to) => {
+            Some((kind, why))
+        }
+        _ => None,
+    });
+    let Some((kind, why)) = on_line.filter(|_| line.is_lost) else { panic!("{line:?}\n{shown}") };
+    let Line { from, to, .. } = line;
+
+    let reason = match why {
+        Loss::Dropped => "you dropped it".to_owned(),
+        Loss::Cut => format!("the link from s{from} to s{to} is cut"),
+        Loss::Down => format!("s{to} is down"),
+        _ => "this network loses messages by chance".to_owned(),
+    };
+    let text = now(window);
+    assert!(text.contains(&format!("s{from} → s{to} ")), "{shown}");
+    assert!(text.contains(&format!("lost because {reason}")), "{shown}");
+
+    let row = selected_row(window);
+    let receivers = row.split_once(&format!("s{from}'s {} to ", kind.name()));
+    let is_named = receivers.is_some_and(|(_, rest)| rest.contains(&format!("s{to}")));
+    assert!(is_named && row.contains("lost"), "`{row}` is selected in:\n{shown}");
+    assert_eq!(marks(window), [], "\n{shown}");
+    if why == Loss::Dropped && !status.contains("branch") {
+        assert!(status.contains(&format!("{} from s{from} to s{to}", kind.name())), "{status}");
+    }
+    let (requester, peer) = if is_reply(kind) { (to, from) } else { (from, to) };
+    (why, check_prediction(window, requester, peer))
+}
+
+#[test]
+fn every_pane_shows_the_message_that_was_lost() {
+    let mut reasons = BTreeSet::new();
+    let mut prediction_count = 0;
+    for seed in 0..short_or_long(14, 56) {
+        let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
+        let servers = 3 + seed % 7;
+        let mut window = random_window(seed, servers, &mut rng);
+        for _ in 0..70 {
+            let server = rng.range(1..=servers);
+            if rng.percent(15) {
+                window.line(&pick(&mut rng, &ACTIONS).replace("NODE", &format!("s{server}")));
+            }
+            let before = window.view().last_event();
+            window.keys(&if rng.percent(20) { format!("{server} d d") } else { "e".to_owned() });
+            let events = all_events(&window);
+            let new_events = || events.iter().filter(|event| event.id > before);
+            // The reply to a message that arrives is told as a part of that delivery.
+            let has_delivery = new_events().any(|it| matches!(it.fact, Fact::Delivered { .. }));
+            let losses: Vec<_> =
+                new_events().filter(|event| matches!(event.fact, Fact::Lost { .. })).collect();
+            if losses.is_empty() || window.app.ui.alarm.is_some() {
+                continue;
+            }
+            if has_delivery {
+                let Cause::Message(number) = losses[0].cause else { continue };
+                let (from, to, _) = sending(&events, number);
+                let link = line(&mut window).map(|line| (line.from, line.to, line.is_lost));
+                assert_eq!(link, Some((from, to, false)), "\n{}", window.shown());
+                continue;
+            }
+            let (why, has_prediction) = assert_panes_show_one_of(&mut window, &losses);
+            reasons.insert(<&str>::from(why));
+            prediction_count += usize::from(has_prediction);
+        }
+    }
+    assert_eq!(Vec::from_iter(reasons), ["chance", "cut", "down", "dropped"]);
+    assert!(prediction_count > 100, "{prediction_count}");
+}
+
+#[test]
+fn a_dropped_request_says_when_it_is_sent_again() {
+    let mut window = TestWindow::of(5);
+    window.keys(RIVALS).keys("3 d d").sees("s1 steps down in 3 ticks, before it asks s3 again");
+    window.keys("Esc d d").sees("dropped the vote request from s4 to s3");
+    window.sees("s4 → s3 RequestVote").sees("s4 sends it again in 3 ticks");
+    assert_eq!(line(&mut window), Some(lost_line(4, 3, "vote?")));
+    window.keys("V").sees("lost because you dropped it").sees("s4 sends it again in 3 ticks");
+
+    let mut window = after(3, "elect s2; settle; submit pear=ripe");
+    window.keys("3 d d").sees("s2 → s3 AppendEntries").sees("s2 sends #2 to s3 again in");
+}
+
+#[test]
+fn nothing_is_predicted_past_an_action_that_going_forward_repeats() {
+    let mut window = TestWindow::of(5);
+    window.keys("1 t 3 d d").sees("as leader, in 2 ticks").keys("1 x E");
+    window.sees("lost because you dropped it").misses("in 2 ticks");
+}
+
+#[test]
+fn each_step_that_loses_a_retry_says_so() {
+    let mut window = TestWindow::of(5);
+    window.keys(RIVALS).keys("3 i s s s");
+    for candidate in [1, 4, 1, 4, 1, 4] {
+        window.keys("e").sees(&format!("lost because the link from s{candidate} to s3 is cut"));
+        assert_eq!(line(&mut window), Some(lost_line(candidate, 3, "vote?")));
+    }
+}
+
+#[test]
+fn the_ring_shows_each_message_that_is_chosen_from_the_list() {
+    for (servers, (width, height)) in (3..=9).flat_map(|it| SIZES.map(|size| (it, size))) {
+        let mut window = after(servers, "elect s1 s3").sized(width, height);
+        let network = window.layout().inner(Pane::Network);
+        window.keys("Tab");
+        for (from, to) in links_in_flight(&window) {
+            window.sees(&format!("s{from}▸s{to}")).app.ui.status = None;
+            assert_eq!(line(&mut window), Some(Line::new(from, to, "vote?")));
+            window.keys("Down");
+        }
+        assert_eq!(window.layout().inner(Pane::Network), network);
+    }
+}
+
+#[test]
+fn the_ring_stays_while_a_sender_is_chosen() {
+    for servers in 3..=9 {
+        let mut window = after(servers, "elect all");
+        window.keys("2 <").sees(&format!("s{servers}▸s2 vote request"));
+        assert_eq!(cards(&mut window).len() as u64, servers);
+    }
+}
+
+#[test]
+fn the_list_beside_the_ring_takes_clicks_and_shows_what_the_next_drop_takes() {
+    let mut window = TestWindow::of(5);
+    window.keys("1 t 4 t 3 d").click_on("s4▸s2");
+    assert_eq!(line(&mut window), Some(Line::new(4, 2, "vote?")));
+    window.click_on("s1▸s3").keys("d").sees("s1 → s3 RequestVote").sees("s4▸s3 vote request");
+}
+
+#[test]
+fn a_lost_message_that_is_chosen_from_the_list_is_the_subject() {
+    let mut window = after(4, "elect s2");
+    window.keys("4 i Tab End");
+    assert_eq!(line(&mut window), Some(lost_line(2, 4, "vote?")));
+    assert!(selected_row(&mut window).contains("to s4 is lost"), "{}", window.shown());
+}
+
+#[test]
+fn repeated_drops_stay_with_the_selected_server() {
+    for servers in 4..=9 {
+        let mut window = after(servers, "elect s1 s2 s4");
+        let mut others = links_in_flight(&window);
+        others.retain(|(_, to)| *to != 3);
+        // One key proposes a message, and three drop. The last one proposes a message to another server.
+        window.keys("3 d d d d d").sees("press d again");
+        assert_eq!(links_in_flight(&window), others);
+    }
+}
+
+#[test]
+fn an_election_is_told_although_an_edit_gave_a_voter_a_higher_term() {
+    let mut window = TestWindow::of(5);
+    window.keys(RIVALS).keys("1 < 2 4 < 5 I Up End space term=2 Enter e e");
+    window.sees("s1 and s4 cannot get enough votes to win term 1");
+
+    let mut window = after(3, "new cluster 7; preset s7 term=4");
+    window
+        .line("elect s2")
+        .sees("s2 asks for votes")
+        .line("elect s5")
+        .sees("s2 and s5 compete for votes");
+}
