@@ -102,7 +102,10 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
         Some(FrameSubject::Message(message)) => {
             row_of_events(view, message.events, &|event| is_about(message, event), first_row)
         }
-        Some(FrameSubject::Lost(_, events) | FrameSubject::Step(events)) => {
+        Some(FrameSubject::Lost(lost, events)) => {
+            row_of_events(view, events, &|event| lost.is_lost_in(event), first_row)
+        }
+        Some(FrameSubject::Step(events)) => {
             let is_in_step = |event: &ClusterEvent| events.iter().any(|it| it.id == event.id);
             row_of_events(view, events, &is_in_step, first_row)
         }

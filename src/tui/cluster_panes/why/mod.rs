@@ -372,7 +372,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let tick_column_width = tick_column_width(view, area.width);
     // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
     let marks_cursor =
-        !view.ui.follows_newest || (theme.row().bg.is_none() && view.subject_message().is_some());
+        !view.ui.follows_newest || (theme.row().bg.is_none() && view.subject_link().is_some());
     let mut line = 0;
     let mut previous_tick = None;
     for row in &visible.rows {
