@@ -52,6 +52,7 @@ impl App {
         answers::update(self);
         self.ui.reserve_log_space(self.simulation.play().map(|(open, _)| open));
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
+        self.ui.scene.shown = None;
         let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
         self.ui.last_frame.note_layout(&layout);

@@ -40,7 +40,7 @@ pub(crate) use help::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};
 pub(crate) use pane::Pane;
-pub(crate) use scene::Scene;
+pub(crate) use scene::{ElectionAreas, Scene};
 pub use status::StatusLine;
 pub(crate) use status::StatusTopic;
 pub use ui::{

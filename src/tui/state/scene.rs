@@ -1,7 +1,13 @@
 //! Which picture the presenter view gives its space to.
 
+use super::layout::{Layout, split_left, split_top};
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
+use ratatui::layout::Rect;
+
+/// The widths of the text beside the ring. The least one has room for a field of an RPC and its value.
+const TEXT_WIDTH_MIN: u16 = 32;
+const TEXT_WIDTH_MAX: u16 = 64;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Scene {
@@ -12,6 +18,24 @@ pub(crate) enum Scene {
     Election,
     /// The logs of the leader and one follower, at the full width.
     Repair,
+}
+
+/// The two columns of [`Scene::Election`], between the headline and the footer.
+pub(crate) struct ElectionAreas {
+    pub(crate) ring: Rect,
+    pub(crate) text: Rect,
+}
+
+impl ElectionAreas {
+    pub(crate) fn of(layout: &Layout) -> Self {
+        let above_footer =
+            Rect { height: layout.area.height - layout.footer.height, ..layout.area };
+        let (_, area) = split_top(above_footer, 1);
+        let text_width =
+            (area.width * 2 / 5).clamp(TEXT_WIDTH_MIN, TEXT_WIDTH_MAX).min(area.width / 2);
+        let (ring, text) = split_left(area, area.width - text_width);
+        Self { ring, text: split_top(text, text.height / 8).1 }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

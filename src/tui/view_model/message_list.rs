@@ -7,8 +7,8 @@ use super::View;
 use super::rpc_lines::fitting_rpc_lines;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::sim::cluster::ClusterView;
-use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, RPC_HEIGHT_MIN, split_top};
+use crate::tui::state::{ElectionAreas, Pane, Scene};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
 use ratatui::layout::{Rect, Size};
@@ -35,7 +35,7 @@ impl View<'_> {
 
     /// The rows that the list takes from a Network pane of this inner height. Zero if the ring needs them.
     pub(crate) fn list_height_below_ring(&self, pane_height: u16) -> u16 {
-        if !self.has_message_list() {
+        if !self.has_message_list() || self.ui.scene.shown == Some(Scene::Election) {
             return 0;
         }
         let (height, ring_height_min) = match self.ui.receiver {
@@ -60,6 +60,11 @@ impl View<'_> {
     /// The area that the list covers beside the Network pane, including its heading. It leaves the Why pane and the last
     /// step's report in view if it can, and never covers a text.
     pub(crate) fn list_beside_ring(&self, layout: &Layout) -> Option<Rect> {
+        if self.ui.scene.shown == Some(Scene::Election) {
+            let text = ElectionAreas::of(layout).text;
+            let has_list = self.has_message_list() && self.ui.prompt.is_none();
+            return has_list.then(|| split_top(text, text.height / 2).1);
+        }
         if !self.needs_list_beside_ring(layout) {
             return None;
         }

@@ -5,12 +5,12 @@
 
 use super::View;
 use super::prose::Prose;
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::event::{Fact, MessageSummary};
 use crate::sim::explain::rpc::{LostRpc, RpcReport};
 use crate::tui::state::Pane;
 
@@ -61,12 +61,23 @@ impl<'a> FrameSubject<'a> {
     }
 
     /// The sender and the receiver, if the subject is a message, lost or not.
-    fn link(self) -> Option<(NodeId, NodeId)> {
+    pub(crate) fn link(self) -> Option<(NodeId, NodeId)> {
         match self {
             Self::Message(message) => {
                 Some((message.flight.envelope.from, message.flight.envelope.to))
             }
             Self::Lost(lost, _) => Some((lost.from, lost.to)),
+            Self::Step(_) | Self::Other => None,
+        }
+    }
+
+    /// The term and the contents, if the subject is a message, lost or not.
+    pub(crate) fn contents(self) -> Option<(Term, MessageSummary)> {
+        match self {
+            Self::Message(SubjectMessage { flight, .. }) => {
+                Some((flight.envelope.term, MessageSummary::of(&flight.envelope)))
+            }
+            Self::Lost(lost, _) => Some((lost.term, lost.summary)),
             Self::Step(_) | Self::Other => None,
         }
     }

@@ -255,3 +255,37 @@ fn the_presenter_view_does_not_coach() {
     let mut window = after(5, "tick");
     window.keys("V 1 t 4 t").misses("For a split vote").keys("V").sees("For a split vote");
 }
+
+#[test]
+fn the_ring_keeps_its_place_while_a_message_is_chosen_and_dropped() {
+    for (servers, (width, height), _) in cases().filter(|(.., has_colors)| *has_colors) {
+        let mut window = after(servers, "tick").sized(width, height);
+        let cards = |window: &mut TestWindow| {
+            ["◆ s1", "◆ s2", "● s3"].map(|it| {
+                let shown = window.shown();
+                shown.lines().skip(1).position(|line| line.contains(&format!("{it} ")))
+            })
+        };
+        let before = cards(window.keys("V 1 t 2 t 3 <"));
+        assert!(!before.contains(&None), "{}", window.shown());
+        assert_eq!(cards(window.keys("Esc d").sees("Messages")), before, "{}", window.shown());
+        window.keys("d").sees("s1 → s3  RequestVote").sees("you dropped it").sees("✗");
+        assert_eq!(cards(&mut window), before, "{}", window.shown());
+        assert_eq!(scene(&mut window), Scene::Election);
+    }
+}
+
+#[test]
+fn a_lost_append_is_marked_below_its_entries() {
+    let mut window = diverged(5, &["Room=Attic"]);
+    window.keys("V 1").press_until("J", |window| window.shown().contains("success false"));
+    window
+        .line("lose s3->s1 append")
+        .press_until("e", |window| window.shown().contains("-6, lost"));
+    window
+        .sees("s3 → s1  AppendEntries")
+        .sees("lost because")
+        .sees("Room=Attic")
+        .misses("deleted these");
+    assert_eq!(scene(&mut window), Scene::Repair);
+}

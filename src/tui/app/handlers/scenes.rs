@@ -15,7 +15,6 @@ use crate::tui::view_model::subject::FrameSubject;
 impl App {
     /// Decides the scene of the next frame. The frame's layout and subject must be known.
     pub(in crate::tui::app) fn refresh_scene(&mut self) {
-        self.ui.scene.shown = None;
         if !self.ui.presents {
             return;
         }
@@ -80,14 +79,16 @@ fn current_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
     view.facts.leader.filter(|leader| !view.facts.is_stale_leader(*leader))
 }
 
-/// Whether the frame is about a vote, and no server has won yet.
+/// Whether the frame is about a vote or lets the user choose one, and no server has won yet.
 fn is_about_open_election(view: &View<'_>) -> bool {
     use MessageKind::{PreVote, PreVoteReply, Vote, VoteReply};
     let is_vote = |kind| matches!(kind, Vote | VoteReply | PreVote | PreVoteReply);
     let is_about_vote = match view.subject() {
-        Some(FrameSubject::Message(message)) => is_vote(message.flight.envelope.message.kind()),
         Some(FrameSubject::Step(_)) => view.first_candidate().is_some(),
-        _ => false,
+        None => view.ui.receiver.is_some() && view.first_candidate().is_some(),
+        subject => {
+            subject.and_then(FrameSubject::contents).is_some_and(|(_, it)| is_vote(it.kind()))
+        }
     };
     is_about_vote && current_leader(view).is_none()
 }

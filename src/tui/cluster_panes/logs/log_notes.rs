@@ -186,9 +186,9 @@ impl LogNotes {
             }
         }
         if view.shows().explanations && style.kind != TableKind::LogsOnly {
-            let subject = view.subject_message();
+            let link = view.subject_link();
             for (server, wordings) in log_behind_notes(view.simulation) {
-                if subject.is_some_and(|message| !message.involves(server)) {
+                if link.is_some_and(|(from, to)| server != from && server != to) {
                     continue;
                 }
                 wanted.push(Note {

@@ -8,14 +8,15 @@ use super::table::Table;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
-use crate::raft::transport::Message;
 use crate::sim::cluster::NodeView;
+use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::conflict::first_difference;
 use crate::tui::state::layout::split_top;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
 use crate::tui::view_model::log_check::next_index_move;
+use crate::tui::view_model::subject::FrameSubject;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -59,17 +60,18 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
     }
 }
 
-/// The entries of the append that the frame is about, if it goes from this leader to this follower.
+/// The entries of the append that the frame is about, lost or not, if it goes from this leader to this follower.
 fn sent_entries(
     view: &View<'_>,
     [leader, follower]: [NodeView<'_>; 2],
 ) -> Option<RangeInclusive<Index>> {
-    let envelope = &view.subject_message()?.flight.envelope;
-    let Message::AppendEntries(append) = &envelope.message else { return None };
-    let is_on_link = (envelope.from, envelope.to) == (leader.id(), follower.id());
-    let is_current = is_on_link && envelope.term == leader.hard_state().term;
-    let last = Index(append.prev.index.0 + append.entries.len() as u64);
-    (is_current && !append.entries.is_empty()).then(|| append.prev.index.next()..=last)
+    let subject = view.subject()?;
+    let (term, MessageSummary::Append { prev, count, .. }) = subject.contents()? else {
+        return None;
+    };
+    let is_on_link = subject.link() == Some((leader.id(), follower.id()));
+    let is_current = is_on_link && term == leader.hard_state().term;
+    (is_current && count > 0).then(|| prev.index.next()..=Index(prev.index.0 + count))
 }
 
 /// Draws the picture at the top of `area`, and returns its height, including a blank line below it.
@@ -136,7 +138,7 @@ fn draw_append(
 ) {
     let Some(sent) = sent_entries(view, pair) else { return };
     let theme = view.theme;
-    let is_lost = view.subject_message().is_some_and(|message| message.is_lost());
+    let is_lost = matches!(view.subject(), Some(FrameSubject::Lost(..)));
     let (outcome, style) =
         if is_lost { (", lost", theme.lost().bold()) } else { ("", theme.loud()) };
     let label = format!(" append {}{outcome} ", entries(*sent.start(), *sent.end()));

@@ -118,9 +118,9 @@ fn headlines(
     }
     if headlines.is_empty() {
         if let Some(term) = view.split_vote() {
-            headlines.push((format!("split vote in term {term}"), theme.ask()));
+            headlines.push((format!("split vote in term {term}"), theme.candidate()));
         } else if let Some(text) = candidacies {
-            headlines.push((text.to_owned(), theme.ask()));
+            headlines.push((text.to_owned(), theme.candidate()));
         }
     }
     for node in view.seen_nodes() {

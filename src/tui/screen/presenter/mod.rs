@@ -14,7 +14,7 @@ use crate::session::Page;
 use crate::tui::cluster_panes::logs::{self, TableKind, clients};
 use crate::tui::cluster_panes::{network, now, store};
 use crate::tui::state::layout::{Layout, split_left, split_top};
-use crate::tui::state::{Pane, Scene};
+use crate::tui::state::{ElectionAreas, Pane, Scene};
 use crate::tui::toolkit::pen::{Pen, cells, wipe};
 use crate::tui::view_model::{View, words};
 use headline::draw_headline;
@@ -31,9 +31,6 @@ const TEXT_WIDTH_MIN: u16 = 44;
 const WIDTH_FOR_MARGIN: u16 = 80;
 /// The height that the network and the text must have before servers get further rows.
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
-/// Beside the ring, the widths of the text. The least one has a field of an RPC and its value.
-const RPC_WIDTH_MIN: u16 = 32;
-const RPC_WIDTH_MAX: u16 = 64;
 /// Width of the keys and their values on five servers.
 const STORE_WIDTH: u16 = 38;
 
@@ -75,11 +72,13 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     match view.ui.scene.shown {
         _ if view.ui.zoom => panes::draw(view, layout, buffer),
         Some(Scene::Election) => {
-            let text_width =
-                (rest.width * 2 / 5).clamp(RPC_WIDTH_MIN, RPC_WIDTH_MAX).min(rest.width / 2);
-            let (ring, text) = split_left(rest, rest.width - text_width);
+            let ElectionAreas { ring, mut text } = ElectionAreas::of(layout);
             (network::PANE.draw)(view, ring, buffer);
-            draw_scene_text(view, layout, split_top(text, text.height / 8).1, buffer);
+            if let Some(list) = view.list_beside_ring(layout) {
+                network::messages::draw_beside_ring(view, list, buffer);
+                text.height -= list.height;
+            }
+            draw_scene_text(view, layout, text, buffer);
         }
         Some(Scene::Repair) => {
             let height = logs::repair::draw(view, rest, buffer);
