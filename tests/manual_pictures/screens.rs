@@ -162,7 +162,7 @@ fn a_third_leader_gets_a_rejection() {
     Instructions::below("Watch a log repair").follow(&mut window, &steps);
     window.sees("s3 leads").keys("H 1");
     window.press_until("J", |window| window.shown().contains("prevLogIndex 2"));
-    window.sees("but s1's #2 has term 1");
+    window.sees("s1's #2 has term 1, not 2").sees("s1 → s3  term 3  success false");
 }
 
 #[test]
