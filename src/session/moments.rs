@@ -251,8 +251,8 @@ impl Simulation {
         Ok(())
     }
 
-    /// The end of what lies ahead after a return to the mark. What server processes have done since the mark was made is
-    /// not an experiment, so it is included.
+    /// The last moment to replay after a return to the mark. The later steps of server processes are included, because
+    /// they are not an experiment.
     fn path_end_after(&self, mark: ReturnMark) -> Moment {
         let is_after_mark = |end: &Moment| {
             end.steps >= mark.steps && self.history.tree().passes(end.branch, mark.moment())

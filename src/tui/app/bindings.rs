@@ -134,7 +134,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Time, &[char_key('R', App::start_over)], Always("start over"))
         .id(BindingId::StartOver)
         .help("reset the run, or restart the last edit, question or task"),
-    what_if::keys::LEAVE_EDIT,
+    what_if::keys::RETURN,
     lesson::keys::ANSWER,
     lesson::keys::ANSWER_LATER,
     lesson::keys::SKIP_QUESTION,
@@ -463,7 +463,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('v', App::next_diagram)],
         Unless("next view", |view| !view.shows_diagram(), "time"),
     )
-    .help("cycle: time diagram, Figure 4's states, neither; after V, the scenes")
+    .help("show the next diagram (time, Figure 4), or the projector's next picture")
     .keeps_walk()
     .footer(14),
     alarm::keys::OPEN_INVARIANTS,

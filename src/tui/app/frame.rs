@@ -17,7 +17,7 @@ use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::theme::{Palette, Theme};
 use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Position;
+use ratatui::layout::{Position, Rect};
 
 impl<'a> View<'a> {
     pub fn of(simulation: &'a Simulation, ui: &'a Ui) -> Self {
@@ -52,14 +52,15 @@ impl App {
         answers::update(self);
         self.ui.reserve_log_space(self.simulation.play().map(|(open, _)| open));
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
+        // The scene depends on the layout, so the last frame's must not influence it.
         self.ui.scene.shown = None;
         let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
         self.ui.last_frame.note_layout(&layout);
         self.refresh_scene();
-        let has_now_pane =
-            !self.view().shows_presenter(&layout) && layout.place(Pane::Now).is_some();
-        self.ui.last_frame.note_place_for_rpc(has_now_pane || self.ui.scene.shown.is_some());
+        if self.view().shows_presenter(&layout) {
+            self.ui.last_frame.now_area = Rect::ZERO;
+        }
         self.remove_outdated_status();
         layout.make_room_for_status(status_line::extra_height(&self.ui, layout.area.width));
         self.layout.clone_from(&layout);

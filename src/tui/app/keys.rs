@@ -138,6 +138,7 @@ impl App {
         if self.ui.text.warned_of == Some(WarnedKey::PastTask) && binding.kind != KeyKind::GoesOn {
             self.ui.text.warned_of = None;
         }
+        self.ui.log_panes.has_warned_of_leaving_mark &= binding.id == Some(BindingId::Return);
         let selected_before = self.ui.selected;
         let focused_before = self.ui.focused_pane();
         self.run_binding((binding, handler));

@@ -19,6 +19,8 @@ const SCENES: [(Scene, &str); 3] = [
 const ANSWERS_HIDDEN: &str = "guess";
 /// The prefix of a lecture's minute.
 const MINUTE: &str = "minute=";
+/// The prefix of the server that was selected at the latest mark.
+const MARKED: &str = "marked=";
 
 impl Ui {
     /// Serializes the focus for [`Self::restore_focus`]: `s3 leader newest Network`.
@@ -26,6 +28,9 @@ impl Ui {
         let mut words = self.selected.to_string();
         if let Some(minute) = self.minute {
             let _ = write!(words, " {MINUTE}{minute}");
+        }
+        if let Some(server) = self.log_panes.selected_at_mark {
+            let _ = write!(words, " {MARKED}{server}");
         }
         let flags = [
             (self.follows_leader, FOLLOWS_LEADER),
@@ -63,6 +68,8 @@ impl Ui {
         if let Some(minute) = minute {
             self.lecture = Some((now, minute));
         }
+        self.log_panes.selected_at_mark =
+            words.iter().find_map(|word| node_word(word.strip_prefix(MARKED)?));
         if let Some(node) = words.first().and_then(|word| node_word(word)) {
             self.selected = node;
         }

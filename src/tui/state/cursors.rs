@@ -23,8 +23,8 @@ struct MessageAnchor {
 }
 
 impl MessageAnchor {
-    /// If the message was to or from `server` and has been dropped, returns the row of the next such message. Without
-    /// one, returns the row of the dropped message, so that a repeated key cannot drop another server's.
+    /// After the user has dropped a message of `server`, returns the row of that server's next message, or else of the
+    /// dropped one. A repeated key therefore cannot drop another server's message.
     fn row_after_drop(self, simulation: &Simulation, server: NodeId) -> Option<usize> {
         let (position, dropped) =
             simulation.feed().lost().enumerate().find(|(_, lost)| lost.number == self.number)?;

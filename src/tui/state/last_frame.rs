@@ -8,7 +8,6 @@ use ratatui::layout::Rect;
 pub(crate) struct LastFrame {
     size_class: SizeClass,
     has_store_pane: bool,
-    can_show_rpc: bool,
     /// The area of the Now pane, below its heading. Empty if the frame did not have that pane.
     pub(crate) now_area: Rect,
     /// The area of the server table, below its titles.
@@ -25,15 +24,6 @@ impl LastFrame {
         self.has_store_pane = layout.place(Pane::Store).is_some();
         self.now_area = layout.inner(Pane::Now);
         self.logs_area = layout.inner(Pane::Logs);
-    }
-
-    pub(crate) fn note_place_for_rpc(&mut self, has_place: bool) {
-        self.can_show_rpc = has_place;
-    }
-
-    /// Whether the frame has a place for the report on an RPC, so that other panes need not repeat it.
-    pub(crate) fn can_show_rpc(self) -> bool {
-        self.can_show_rpc
     }
 
     pub(crate) fn size_class(self) -> SizeClass {

@@ -1,5 +1,6 @@
 //! The two panes about the user's own logs: the editor, and the answers. Each of them manages its own state.
 
+use crate::raft::ids::NodeId;
 use crate::sim::history::{History, Moment};
 use crate::tui::widgets::log_answers::AnswersPane;
 use crate::tui::widgets::log_editor::LogEditor;
@@ -20,6 +21,8 @@ pub(crate) struct LogPanes {
     pub(crate) fault_edits: Vec<FaultEdit>,
     /// How many of `fault_edits` were made before the user's latest mark.
     edits_before_mark: usize,
+    /// The server that the user had selected at the latest mark. `None` if the selection followed the leader.
+    pub(crate) selected_at_mark: Option<NodeId>,
     /// Whether the user has been told that the next return goes past the mark.
     pub(crate) has_warned_of_leaving_mark: bool,
     /// This run demonstrates an answer from the Answers pane of an earlier run.
@@ -45,7 +48,8 @@ impl LogPanes {
     }
 
     /// Records that the user has marked a moment, which is now later than all edits.
-    pub(crate) fn note_mark(&mut self) {
+    pub(crate) fn note_mark(&mut self, selected: Option<NodeId>) {
+        self.selected_at_mark = selected;
         self.edits_before_mark = self.fault_edits.len();
         self.has_warned_of_leaving_mark = false;
     }

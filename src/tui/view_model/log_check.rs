@@ -129,8 +129,10 @@ impl LogCheck {
         let Self { follower, prev: LogPosition { index, term }, .. } = *self;
         match self.prev_entry {
             PrevEntry::Missing => format!("{follower} has no #{index}"),
-            PrevEntry::OtherTerm(other) => format!("term {term}, but {follower} has term {other}"),
-            PrevEntry::SameTerm => format!("both have term {term}"),
+            PrevEntry::OtherTerm(other) => {
+                format!("term {term}, but {follower} has term {other} at #{index}")
+            }
+            PrevEntry::SameTerm => format!("both have term {term} at #{index}"),
             PrevEntry::LogStart => "any log matches at the start".to_owned(),
             PrevEntry::Compacted => format!("{follower} found a match"),
         }
@@ -147,13 +149,16 @@ impl LogCheck {
                 format!("checks #{}", self.prev.index),
             ];
         };
+        // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
+        let is_cause = moved.to == self.prev.index.next();
         let moved = format!("nextIndex {}", moved.text(view.theme));
-        vec![
-            format!("{link}: {moved}, so {fields}"),
-            format!("{moved}, so {fields}"),
-            format!("{link}: {moved}"),
-            moved,
-        ]
+        let with_fields =
+            [format!("{link}: {moved}, so {fields}"), format!("{moved}, so {fields}")];
+        with_fields
+            .into_iter()
+            .filter(|_| is_cause)
+            .chain([format!("{link}: {moved}"), moved])
+            .collect()
     }
 
     /// The check in the words of Figure 2, longest first:
@@ -292,7 +297,7 @@ impl LogChecks {
             .checks
             .iter()
             .filter(|check| check.is_done || check.follower == described.follower);
-        let has_report = view.stepped_rpc().is_some() && view.ui.last_frame.can_show_rpc();
+        let has_report = view.shows_rpc_outcome();
         Comparison {
             marks,
             receiver: described.follower,

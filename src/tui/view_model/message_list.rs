@@ -1,7 +1,7 @@
 //! Decides where the list of messages goes, so that it never hides the ring on which the chosen message is drawn.
 //!
 //! A large Network pane has the list below its ring. Otherwise the list covers a part of the column beside that pane.
-//! While the user chooses a sender, the list of senders takes its place.
+//! In the presenter view, it is in the lower right corner. While the user chooses a sender, the list of senders takes its place.
 
 use super::View;
 use super::rpc_lines::fitting_rpc_lines;
@@ -35,7 +35,7 @@ impl View<'_> {
 
     /// The rows that the list takes from a Network pane of this inner height. Zero if the ring needs them.
     pub(crate) fn list_height_below_ring(&self, pane_height: u16) -> u16 {
-        if !self.has_message_list() || self.ui.scene.shown == Some(Scene::Election) {
+        if !self.has_message_list() || self.ui.scene.shown.is_some() {
             return 0;
         }
         let (height, ring_height_min) = match self.ui.receiver {
@@ -60,10 +60,12 @@ impl View<'_> {
     /// The area that the list covers beside the Network pane, including its heading. It leaves the Why pane and the last
     /// step's report in view if it can, and never covers a text.
     pub(crate) fn list_beside_ring(&self, layout: &Layout) -> Option<Rect> {
-        if self.ui.scene.shown == Some(Scene::Election) {
+        if let Some(scene) = self.ui.scene.shown {
+            // The list is in the same corner in every scene. Below logs, it leaves more room for the text.
             let text = ElectionAreas::of(layout).text;
+            let height = text.height / if scene == Scene::Election { 2 } else { 3 };
             let has_list = self.has_message_list() && self.ui.prompt.is_none();
-            return has_list.then(|| split_top(text, text.height / 2).1);
+            return has_list.then(|| split_top(text, text.height - height).1);
         }
         if !self.needs_list_beside_ring(layout) {
             return None;

@@ -7,6 +7,7 @@ use super::View;
 use super::prose::Prose;
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
+use crate::raft::node::event::AppendDenial;
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
@@ -161,6 +162,22 @@ impl<'a> View<'a> {
     /// The sender and the receiver of the frame's subject, if that is a message, lost or not.
     pub(crate) fn subject_link(&self) -> Option<(NodeId, NodeId)> {
         self.subject()?.link()
+    }
+
+    /// The follower whose log the frame's message repairs.
+    pub(crate) fn follower_repaired_by_subject(&self) -> Option<NodeId> {
+        let message = self.subject_message()?;
+        let leader = self.current_leader()?.id();
+        let envelope = &message.flight.envelope;
+        let follower = if envelope.from == leader { envelope.to } else { envelope.from };
+        let repairs = |decision| match decision {
+            Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
+            Event::Truncated { .. } | Event::BackedOff { .. } => true,
+            _ => false,
+        };
+        let is_repair =
+            self.topics().is_repair(message.flight.number) || message.decisions().any(repairs);
+        (message.requester() == leader && is_repair).then_some(follower)
     }
 
     /// Returns the report on the user's last step. `None` if the user has turned to a different message since then, or

@@ -452,6 +452,11 @@ impl<'a> View<'a> {
         follow::is_replay(self.cluster)
     }
 
+    /// The leader, unless a server has moved on to a higher term.
+    pub(crate) fn current_leader(&self) -> Option<NodeView<'a>> {
+        self.facts.leader.filter(|leader| !self.facts.is_stale_leader(*leader))
+    }
+
     /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the
     /// subject, the one that repairs a log, the selected one, and that of the highest term.
     pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {

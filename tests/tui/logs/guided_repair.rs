@@ -109,7 +109,7 @@ fn a_jump_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
         for keys in ["", "1 J"] {
             window
                 .keys(keys)
-                .sees("nextIndex jumped back: s3's term 1 ends at #2")
+                .sees("nextIndex jumped: s3's term 1 ends at #2")
                 .sees("Figure 2 and §5.3");
         }
         window.sees("s1 has #2 of term 1").sees("s1 deletes #3-5");
@@ -122,17 +122,14 @@ fn a_leader_jumps_back_over_all_of_a_term_only_if_it_has_no_entry_from_it() {
         // s1 will have 1 1 1 1 1 1, and s3 will have 1 1 1 2 2 2 3.
         (
             "elect s1; settle; submit a=1; submit b=1; settle",
-            "nextIndex jumped back: s3's term 1 ends at #3",
+            "nextIndex jumped: s3's term 1 ends at #3",
         ),
-        (
-            "lose s1->* append; elect s1; tick 2; keep",
-            "nextIndex jumped back: s1's #1-3 had term 1",
-        ),
+        ("lose s1->* append; elect s1; tick 2; keep", "nextIndex jumped: s1's #1-3 had term 1"),
     ] {
         let mut window = after(3, start);
         window.line("isolate s1; submit s1 c=1; submit s1 d=1; submit s1 e=1; elect s2; settle");
         window.line("submit s2 f=2; submit s2 g=2; settle; elect s3; settle; heal");
-        window.press_until("e", |window| window.shown().contains("jumped back")).sees(jump);
+        window.press_until("e", |window| window.shown().contains("nextIndex jumped")).sees(jump);
     }
 }
 
@@ -141,7 +138,7 @@ fn the_append_after_a_jump_carries_the_entries_that_the_follower_lacked() {
     let mut window = TestWindow::playing("cluster 3; preset s1 s2 log=[1 1 1]; preset s3 log=[1]");
     window.line("elect s1").keys("3");
     window.press_until("J", |window| window.shown().contains("s3 appends #2-4"));
-    window.sees("nextIndex jumped back: s3 lacked #2-3").misses("skip");
+    window.sees("nextIndex jumped: s3 lacked #2-3").misses("skip");
 }
 
 #[test]

@@ -171,11 +171,10 @@ fn nothing_moves_during_a_repair() {
         let mut conflict = Conflict::random(seed, if seed % 5 == 0 { 60 } else { 0 });
         let [_, before] = conflict.rows();
         // A conflicting command that is hidden gets room while a message is about it.
-        let stale_commands = &conflict.logs[0][conflict.positions.clone()];
-        let shown = conflict.window.keep_overview().shown();
-        let stale_row = conflict.window.row("s1");
-        let may_move = stale_commands.iter().any(|it| stale_row.matches(it.as_str()).count() == 0)
-            || shown.contains("full logs");
+        let [stale_cells, _] = conflict.rows();
+        let conflict_cells = stale_cells.iter().rev().take(conflict.positions.clone().count());
+        let hides_command = conflict_cells.into_iter().any(|cell| cell.text.is_empty());
+        conflict.window.keep_overview();
         let mut window = conflict.window;
         if seed % 2 == 0 {
             window = window.without_colors();
@@ -188,6 +187,8 @@ fn nothing_moves_during_a_repair() {
         let line_count = if is_tall { 2 } else { 1 };
         window.keys("H 1").press_until("e", |window| {
             let lines = row_lines(window, server);
+            let may_move = hides_command
+                && ["success false", " deletes"].iter().any(|it| window.shown().contains(it));
             for (old, new) in first_lines.iter().zip(&lines).take(line_count) {
                 // The mark of a check replaces the edge and the check mark, and a note may follow the log.
                 let end = old.iter().rposition(|letter| *letter != ' ').unwrap_or(0);
@@ -212,7 +213,7 @@ fn nothing_moves_during_a_repair() {
         // The line below the table has no server beside it, so it names one.
         let mut rows = shown.lines().filter(|line| !line.trim_start().starts_with("s1 deleted"));
         assert!(shown.contains("deleted") && !rows.any(is_in_servers), "{shown}");
-        still_count += usize::from(!may_move);
+        still_count += usize::from(!hides_command);
     }
     assert!(still_count * 4 >= seeds().count(), "only {still_count} runs had to stay still");
 }

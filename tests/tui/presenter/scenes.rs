@@ -5,6 +5,7 @@ use crate::support::window::scenarios::after;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::ui::Ui;
+use std::collections::BTreeSet;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 30), (200, 50)];
 
@@ -28,6 +29,9 @@ fn scene(window: &mut TestWindow) -> Scene {
     } else if top.iter().any(|line| line.contains("nextIndex for")) {
         Scene::Repair
     } else {
+        let has_card =
+            |server| shown.lines().skip(1).any(|line| line.contains(&format!(" s{server}")));
+        assert!((1..=window.view().node_count()).all(has_card), "{shown}");
         Scene::Election
     }
 }
@@ -126,7 +130,8 @@ fn a_repair_shows_the_commands_that_are_compared_deleted_and_sent() {
         let deleted = shown.lines().find(|line| line.contains("deleted these")).unwrap_or(&shown);
         window.sees("s1 deleted these");
         assert!(deleted.contains("Room=Attic") && deleted.contains("quiz=never"), "{deleted}");
-        window.sees("the same log as s3.").misses("skipped");
+        window.sees("the same log as s3.").misses("skipped").misses("earlier");
+        window.keys("J").sees("entries none").sees(" earlier").sees("quiz=never");
     }
 }
 
@@ -263,7 +268,9 @@ fn the_ring_keeps_its_place_while_a_message_is_chosen_and_dropped() {
         let cards = |window: &mut TestWindow| {
             ["◆ s1", "◆ s2", "● s3"].map(|it| {
                 let shown = window.shown();
-                shown.lines().skip(1).position(|line| line.contains(&format!("{it} ")))
+                let column =
+                    |line: &str| Some(line[..line.find(&format!("{it} "))?].chars().count());
+                shown.lines().enumerate().skip(1).find_map(|(y, line)| Some((column(line)?, y)))
             })
         };
         let before = cards(window.keys("V 1 t 2 t 3 <"));
@@ -288,4 +295,80 @@ fn a_lost_append_is_marked_below_its_entries() {
         .sees("Room=Attic")
         .misses("deleted these");
     assert_eq!(scene(&mut window), Scene::Repair);
+}
+
+#[test]
+fn every_scene_lists_the_messages_to_choose_from() {
+    for (servers, (width, height), _) in cases().filter(|(.., has_colors)| *has_colors) {
+        for keys in ["V", "V v", "V v v"] {
+            let mut window =
+                after(servers, "elect s2; settle; submit Pear=Ripe").sized(width, height);
+            window.keys(keys).keys("3 d").sees("Messages").sees("s2▸s3 append #2");
+            window.keys("d").sees("lost because you dropped it").sees("s2 sends #2 to s3");
+        }
+    }
+}
+
+#[test]
+fn the_caption_derives_only_an_appends_fields_from_next_index() {
+    let mut window = diverged(5, &["Room=Attic", "quiz=never"]).sized(120, 30);
+    let mut move_count = 0;
+    window.keys("1").press_until("e", |window| {
+        let shown = window.shown();
+        if let Some(caption) = shown.lines().find(|line| line.contains("s3▸s1: nextIndex ")) {
+            move_count += 1;
+            let next_index = number_after("→ ", caption).expect("it names the new index");
+            let prev_index = number_after("so prevLogIndex ", caption);
+            assert!(prev_index.is_none_or(|index| index + 1 == next_index), "{shown}");
+        }
+        shown.contains("s1 deletes")
+    });
+    assert!(move_count >= 2, "{move_count}");
+}
+
+#[test]
+fn logs_that_only_end_alike_are_not_called_the_same() {
+    let history = "elect s1; settle; isolate s1; submit s1 Stale=Write; elect s2; flush; tick 4; \
+        elect s3; flush; tick 4";
+    let mut window = after(3, history);
+    window.line("break entries-follow-match").line("heal; tick 8").keys("Esc V v v 2");
+    let logs: Vec<_> = window.view().nodes().map(|node| node.log().last()).collect();
+    assert_eq!(logs[0], logs[2], "{}", window.shown());
+    window.sees("s1 has a different log from s3");
+}
+
+#[test]
+fn a_conflicting_command_that_is_too_long_for_its_cell_is_spelled_out() {
+    let command = "Notice=TheExamIsMovedToLectureHallBOnMonday";
+    let mut window = diverged(5, &[command]);
+    window.keys("V 1").press_until("J", |window| window.shown().contains("success false"));
+    window.sees(&format!("s1's #3 is {command}")).misses("s3's #4 is");
+    window.press_until("J", |window| window.shown().contains("s1 deletes"));
+    window.sees(&format!("s1's #3 was {command}"));
+}
+
+#[test]
+fn the_picture_of_a_repair_has_both_ends_of_the_leaders_message() {
+    let mut window = diverged(7, &["Room=Attic"]);
+    window.keys("V 1").press_until("J", |window| window.shown().contains("success false"));
+    let mut receivers = BTreeSet::new();
+    for _ in 0..30 {
+        let shown = window.keys("e").shown();
+        if let Some(receiver) = number_after(" s3 → s", &shown) {
+            window.sees(&format!("s3's nextIndex for s{receiver}"));
+            receivers.insert(receiver);
+        }
+    }
+    assert!(receivers.len() > 2, "{receivers:?}");
+}
+
+#[test]
+fn a_question_neither_hides_nor_derails_a_repair() {
+    let mut window = diverged(5, &["Room=Attic", "quiz=never"]);
+    window.keys("V 1").press_until("J", |window| window.shown().contains("success false"));
+    assert_eq!(scene(window.keys("m Enter x s s")), Scene::Repair);
+    window.sees("quiz=never").keys("Y 2 x s s s Y");
+    assert_eq!(window.app.ui.selected.0, 1);
+    assert!(window.app.ui.focus_words().contains(" marked=s1 "));
+    window.press_until("J", |window| window.shown().contains("s1 deletes"));
 }

@@ -13,7 +13,7 @@ use granary::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use std::collections::BTreeSet;
 
 const STEPS: usize = 150;
-const JUMP: &str = "nextIndex jumped back";
+const JUMP: &str = "nextIndex jumped";
 /// Every second run has one of these rules off.
 const RULES: [&str; 12] = [
     "stale-term-refused",
@@ -100,11 +100,11 @@ const CLAIMS: &[Claim] = &[
         n[1] < n[2] && (n[1]..=n[2]).all(|index| term_at(it.before, index) == Some(n[3]))
     }),
     ("hint: s_'s log ends at #_", |it, n| it.before.log().last_index().0 == n[1]),
-    ("nextIndex jumped back: s_ lacked #_-_", |it, n| it.jumped_over(n[0], [n[1], n[2]], None)),
-    ("nextIndex jumped back: s_'s #_-_ had term _", |it, n| {
+    ("nextIndex jumped: s_ lacked #_-_", |it, n| it.jumped_over(n[0], [n[1], n[2]], None)),
+    ("nextIndex jumped: s_'s #_-_ had term _", |it, n| {
         it.jumped_over(n[0], [n[1], n[2]], Some(n[3]))
     }),
-    ("nextIndex jumped back: s_'s term _ ends at #_", |it, n| {
+    ("nextIndex jumped: s_'s term _ ends at #_", |it, n| {
         let is_last = match &it.envelope.message {
             Message::AppendEntries(append) => {
                 [append.prev.term.0, append.prev.index.0] == n[1..3]

@@ -164,7 +164,11 @@ fn every_pane_shows_the_message_that_was_lost() {
 #[test]
 fn a_dropped_request_says_when_it_is_sent_again() {
     let mut window = TestWindow::of(5);
-    window.keys(RIVALS).keys("3 d d").sees("s1 steps down in 3 ticks, before it asks s3 again");
+    window
+        .keys(RIVALS)
+        .keys("3 d d")
+        .sees("no retry: s1 steps down in 3 ticks, when it hears")
+        .sees("s4 has won");
     window.keys("Esc d d").sees("dropped the vote request from s4 to s3");
     window.sees("s4 → s3 RequestVote").sees("s4 sends it again in 3 ticks");
     assert_eq!(line(&mut window), Some(lost_line(4, 3, "vote?")));
@@ -177,7 +181,7 @@ fn a_dropped_request_says_when_it_is_sent_again() {
 #[test]
 fn nothing_is_predicted_past_an_action_that_going_forward_repeats() {
     let mut window = TestWindow::of(5);
-    window.keys("1 t 3 d d").sees("as leader, in 2 ticks").keys("1 x E");
+    window.keys("1 t 3 d d").sees("s1 leads and sends s3").sees("in 2 ticks").keys("1 x E");
     window.sees("lost because you dropped it").misses("in 2 ticks");
 }
 
@@ -255,4 +259,9 @@ fn an_election_is_told_although_an_edit_gave_a_voter_a_higher_term() {
         .sees("s2 asks for votes")
         .line("elect s5")
         .sees("s2 and s5 compete for votes");
+}
+
+#[test]
+fn a_selected_server_without_incoming_messages_offers_its_own() {
+    TestWindow::of(3).keys("1 t e 2 d").sees("vote reply from s2 to s1: press d again");
 }

@@ -105,6 +105,8 @@ fn a_mark_after_an_edit_is_left_only_after_a_warning() {
             assert_eq!(moment(window.keys(question).keys("Y")), marked, "{question}");
         }
         assert_eq!(moment(window.keys("Y").sees("Y again")), marked);
+        // The warning holds only for the very next key.
+        assert_eq!(moment(window.keys("2 Y").sees("Y again")), marked);
         assert_eq!(moment(window.keys("Y")), original);
         window.keys("Y").sees("nothing to return to");
     }
@@ -195,6 +197,6 @@ fn returning_pauses_the_clock_and_closes_an_alarm() {
 #[test]
 fn the_top_line_does_not_offer_the_key_while_a_role_play_waits() {
     let mut window = demonstration(3);
-    window.keys("m Enter").line("be s1").line("elect s3; settle");
+    window.keys("m Enter").sees("Y returns").line("be s1").line("elect s3; settle");
     assert!(!top_line(&mut window).contains("Y returns"), "{}", window.shown());
 }

@@ -70,7 +70,7 @@ fn describe_jump(
             }
             term => format!("{follower}'s {passed} had term {term}"),
         };
-        let text = format!("nextIndex jumped back: {reason} (§5.3)");
+        let text = format!("nextIndex jumped: {reason} (§5.3)");
         Some(RpcRow::new(Importance::Hint, text))
     })
 }

@@ -4,6 +4,7 @@ use super::messages::{arguments, name};
 use super::{Importance, ObservedStep, RpcRow};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Event;
+use crate::raft::node::event::StepDown;
 use crate::raft::node::event::words::{entries, nodes, ticks};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
@@ -67,7 +68,7 @@ impl LostRpc {
             let prediction = self.predict_next_request(step.after);
             rows.extend(prediction.map(|text| RpcRow::new(Importance::Decisive, text)));
         }
-        // The rows for a step's sent messages cover the others that it lost.
+        // Messages that were lost as they were sent have rows of their own.
         let is_from_flight = |it: &Self| step.before.message_in_flight(it.number).is_some();
         let others = step.events.iter().filter_map(|event| Self::of_event(step, event));
         let others: NodeSet = others
@@ -118,7 +119,12 @@ impl LostRpc {
             Some((term, request)) => {
                 format!("{requester} {} {when}", self.describe_request(term, request))
             }
-            None => format!("{requester} steps down {when}, before it asks {peer} again"),
+            None => {
+                format!(
+                    "no retry: {requester} steps down {when}{}",
+                    step_down_cause(&prediction.event)
+                )
+            }
         })
     }
 
@@ -127,7 +133,7 @@ impl LostRpc {
         let (_, peer) = self.requester_and_peer();
         let name = name(request.kind());
         match (self.summary, request) {
-            _ if term != self.term => format!("sends {peer} {name} in term {term},"),
+            _ if term != self.term => format!("sends {peer} {name} for term {term}"),
             _ if request.kind() == MessageKind::Heartbeat => format!("sends {peer} a heartbeat"),
             (
                 MessageSummary::Append { prev, count: count @ 1.., .. },
@@ -144,9 +150,20 @@ impl LostRpc {
                 MessageSummary::Vote(_) | MessageSummary::VoteReply(_),
                 MessageSummary::Append { .. },
             ) => {
-                format!("sends {peer} {name}, as leader,")
+                format!("leads and sends {peer} {name}")
             }
             _ => format!("sends {peer} {name}"),
         }
+    }
+}
+
+/// The clause that follows a predicted step down, with its comma.
+fn step_down_cause(event: &ClusterEvent) -> String {
+    let Fact::Node(Event::SteppedDown { why, .. }) = event.fact else { return String::new() };
+    match why {
+        StepDown::NewerTerm { from, .. } => format!(", when it sees {from}'s higher term"),
+        StepDown::LeaderOfOwnTerm { leader } => format!(", when it hears that {leader} has won"),
+        StepDown::NoQuorum { .. } => ", because no majority answers".to_owned(),
+        StepDown::Removed => ", because it was removed".to_owned(),
     }
 }

@@ -36,8 +36,8 @@ impl App {
     }
 
     /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
-    /// Prefers, in this order: a receiver that is up, an append, the selected receiver, the newest append, and the
-    /// earliest arrival.
+    /// Prefers, in this order: a receiver that is up, an append, the selected receiver, a sender that the user has
+    /// selected, the newest append, and the earliest arrival.
     pub(in crate::tui::app) fn best_message_row(&self) -> Option<usize> {
         let cluster = self.simulation.view();
         let priority = |(row, flight): &(usize, &InFlight)| {
@@ -45,7 +45,9 @@ impl App {
             let is_up = cluster.node(to).is_some_and(NodeView::is_up);
             let is_append = flight.envelope.message.kind() == MessageKind::Append;
             let recency = if is_append { Some(flight.number) } else { None };
-            (is_up, is_append, to == self.ui.selected, recency, Reverse(*row))
+            let is_from_selected =
+                !self.ui.follows_leader && flight.envelope.from == self.ui.selected;
+            (is_up, is_append, to == self.ui.selected, is_from_selected, recency, Reverse(*row))
         };
         let (row, _) = cluster.flights_by_arrival(0).enumerate().max_by_key(priority)?;
         Some(row)

@@ -1,13 +1,10 @@
 //! Chooses the presenter view's scene from what the user steps through.
 //!
-//! A scene stays until the other one is needed. An election is shown only while there is no leader, and a repair only while
-//! there is one, so late messages of either kind cannot make the picture flicker.
+//! A scene stays until the other one is needed. The election scene begins only while there is no leader, and the repair
+//! scene only while there is one, so late messages of either kind cannot make the picture flicker.
 
-use crate::raft::ids::NodeId;
-use crate::raft::node::Event;
-use crate::raft::node::event::AppendDenial;
 use crate::raft::transport::MessageKind;
-use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::first_difference;
 use crate::tui::state::{App, Scene};
 use crate::tui::view_model::View;
 use crate::tui::view_model::subject::FrameSubject;
@@ -31,7 +28,8 @@ impl App {
             scene.decided_at = Some(here);
             if is_about_open_election(&view) {
                 scene.automatic = Scene::Election;
-            } else if let Some(follower) = follower_under_repair(&view).filter(|_| has_moved) {
+            } else if let Some(follower) = view.follower_repaired_by_subject().filter(|_| has_moved)
+            {
                 scene.show_repair_of(follower);
             } else if has_moved && view.subject().is_none() && is_over(scene.automatic, &view) {
                 scene.automatic = Scene::Overview;
@@ -56,7 +54,7 @@ impl App {
     pub(super) fn show_log_of_followed_server(&mut self) {
         let view = self.view();
         let server = view.selected();
-        if current_leader(&view).is_some_and(|leader| leader.log().last() != server.log().last()) {
+        if view.current_leader().is_some_and(|leader| leader.log().last() != server.log().last()) {
             self.ui.scene.show_repair_of(server.id());
         }
     }
@@ -69,14 +67,9 @@ impl App {
             Some(Scene::Election) => "the ring stays: v shows the logs",
             Some(Scene::Repair) => "the logs stay: v shows the overview",
             Some(Scene::Overview) => "the overview stays: v lets the picture follow your steps",
-            None => "the picture follows your steps: v keeps one",
+            None => "the picture follows your steps: v chooses one that stays",
         });
     }
-}
-
-/// The leader, unless a server has moved on to a higher term.
-fn current_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
-    view.facts.leader.filter(|leader| !view.facts.is_stale_leader(*leader))
 }
 
 /// Whether the frame is about a vote or lets the user choose one, and no server has won yet.
@@ -90,30 +83,22 @@ fn is_about_open_election(view: &View<'_>) -> bool {
             subject.and_then(FrameSubject::contents).is_some_and(|(_, it)| is_vote(it.kind()))
         }
     };
-    is_about_vote && current_leader(view).is_none()
-}
-
-/// The follower whose log the frame's message repairs.
-fn follower_under_repair(view: &View<'_>) -> Option<NodeId> {
-    let message = view.subject_message()?;
-    let leader = current_leader(view)?.id();
-    let envelope = &message.flight.envelope;
-    let follower = if envelope.from == leader { envelope.to } else { envelope.from };
-    let repairs = |decision| match decision {
-        Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
-        Event::Truncated { .. } | Event::BackedOff { .. } => true,
-        _ => false,
-    };
-    let is_repair =
-        view.topics().is_repair(message.flight.number) || message.decisions().any(repairs);
-    (message.requester() == leader && is_repair).then_some(follower)
+    is_about_vote && view.current_leader().is_none()
 }
 
 /// Whether the work that a scene shows is finished.
 fn is_over(scene: Scene, view: &View<'_>) -> bool {
     match scene {
-        Scene::Election => current_leader(view).is_some(),
-        Scene::Repair => view.server_in_repair().is_none() && !view.has_fresh_deletion(),
+        Scene::Election => view.current_leader().is_some(),
+        Scene::Repair => {
+            // A crash or a cut only interrupts a repair.
+            let follower = view.ui.scene.follower.and_then(|id| view.cluster.node(id));
+            let has_conflict =
+                view.current_leader().zip(follower).is_some_and(|(leader, follower)| {
+                    first_difference(follower.log(), leader.log()).is_some()
+                });
+            !has_conflict && view.server_in_repair().is_none() && !view.has_fresh_deletion()
+        }
         Scene::Overview => true,
     }
 }

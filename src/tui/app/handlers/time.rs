@@ -166,8 +166,8 @@ impl App {
         let name = name.trim();
         check_mark_name(name)?;
         self.simulation.set_return_mark();
-        self.ui.log_panes.note_mark();
-        let key = self.view().keymap.key_name(BindingId::LeaveEdit);
+        self.ui.log_panes.note_mark((!self.ui.follows_leader).then_some(self.ui.selected));
+        let key = self.view().keymap.key_name(BindingId::Return);
         if name.is_empty() {
             self.ui.say(format!("this moment is marked: {key} returns to it"));
         } else {

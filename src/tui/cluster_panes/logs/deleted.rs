@@ -5,6 +5,7 @@ use super::grid::{Form, Grid};
 use super::style::TableKind;
 use super::table::Table;
 use crate::raft::ids::Index;
+use crate::raft::node::Event;
 use crate::raft::node::event::words::nodes;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -39,17 +40,19 @@ pub(super) fn draw_below(
 }
 
 /// The deletion to draw below a table with one line per server, because its note has no room for the commands. Prefers
-/// the selected server's. In the ordinary window, that line is taken only while the frame is about a message.
+/// the selected server's. The ordinary window draws it only while the frame is about a message.
 pub(super) fn for_line_below_table<'a>(view: &View<'a>, table: &Table<'_>) -> Option<Deletion<'a>> {
     let has_line = table.style.kind == TableKind::Presenter
         || (table.style.kind == TableKind::Panes && view.subject_message().is_some());
     let is_unnamed = |it: &Deletion<'_>| {
         let has_column =
             table.grid.column(it.first.index).is_some_and(|it| it.form == Form::Expanded);
+        let is_in_note = |words: &str| table.notes.deletion_mentions(it.server, words);
         has_column
             && !it.is_loss()
-            && it.commands(1).is_some()
-            && !table.notes.names_deleted_commands(it.server)
+            && it
+                .commands(1)
+                .is_some_and(|command| !is_in_note(&command) && !is_in_note(&it.described()))
     };
     let deletions = view.deletions().filter(|_| has_line && table.style.lines == 1);
     deletions.filter(is_unnamed).min_by_key(|it| !view.is_selected(it.server))
@@ -88,6 +91,14 @@ pub(super) fn label_below(
     let server = deletion.server;
     let verb = deletion.verb();
     let mut labels = vec![format!("{server} {verb} {object}")];
+    // Beside a later message, the plain label would seem to blame that message.
+    let has_deleted = |decision| matches!(decision, Event::Truncated { .. });
+    if view.subject_message().is_some_and(|message| !message.decisions().any(has_deleted))
+        && !deletion.is_loss()
+    {
+        labels
+            .splice(..0, [format!("{server} {verb} {object} earlier"), format!("{verb} earlier")]);
+    }
     if is_all_visible {
         labels.extend([format!("{server} {verb}"), verb.to_owned()]);
     }

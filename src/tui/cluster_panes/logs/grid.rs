@@ -7,7 +7,8 @@
 //! 4. A wider pane shows at least as much, because commands are added in a fixed order until one does not fit. Rule 1
 //!    takes precedence: at the width where a long log first fits whole, its terms replace commands.
 //!
-//! The entries that a message compares, deletes or sends come before these rules. This is pure geometry. The work depends on the pane's width, and never on the length of the logs.
+//! The entries that a message compares, deletes or sends come before these rules. This is pure geometry. The work
+//! depends on the pane's width, and never on the length of the logs.
 
 use crate::raft::ids::Index;
 use crate::tui::toolkit::pen::cells;

@@ -386,11 +386,10 @@ impl LogNotes {
         self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
     }
 
-    /// Whether a server's note says which commands it has deleted. The last two wordings have only the indexes.
-    pub(super) fn names_deleted_commands(&self, server: NodeId) -> bool {
-        self.deletions().any(|(note, text)| {
-            note.server == server && note.wordings.iter().rev().skip(2).any(|it| Some(it) == text)
-        })
+    /// Whether the note on a server's deletion contains these words.
+    pub(super) fn deletion_mentions(&self, server: NodeId, words: &str) -> bool {
+        self.deletions()
+            .any(|(note, text)| note.server == server && text.is_some_and(|it| it.contains(words)))
     }
 
     /// Whether a server's note reaches beyond a Logs pane of this width.

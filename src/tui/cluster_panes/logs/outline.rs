@@ -89,12 +89,13 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     }
 }
 
-/// While the frame is about a message that is checked against a conflict: the compared entry, and then the conflict. A
+/// While the frame is about a message that repairs a conflict: the compared entry, and then the conflict. A
 /// play's pages choose their own entries.
 fn stressed(view: &View<'_>, conflict: Option<&RangeInclusive<Index>>) -> Vec<Index> {
-    let is_about_message = view.subject_message().is_some() && !view.shows().steady_layout;
+    let is_about_repair =
+        !view.shows().steady_layout && view.follower_repaired_by_subject().is_some();
     let (Some(conflict), Some(comparison)) =
-        (conflict.filter(|_| is_about_message), view.comparison())
+        (conflict.filter(|_| is_about_repair), view.comparison())
     else {
         return Vec::new();
     };

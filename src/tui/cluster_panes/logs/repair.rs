@@ -1,11 +1,13 @@
 //! The presenter view's picture of a log repair: the leader's log right above a follower's, and between them the append
 //! and the verdict of its check. One line sums up the other servers.
 
-use super::grid::{Grid, Outline};
+use super::entry_text::cell_text;
+use super::grid::{Form, Grid, Outline};
 use super::outline::first_indexes;
 use super::style::TableKind;
 use super::table::Table;
 use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::Payload;
 use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
@@ -15,6 +17,7 @@ use crate::tui::state::layout::split_top;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
+use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::next_index_move;
 use crate::tui::view_model::subject::FrameSubject;
 use ratatui::buffer::Buffer;
@@ -28,7 +31,10 @@ const HEIGHT_FOR_MARGIN: u16 = 22;
 /// The leader and the follower that the picture is about. `None` if there are no such two, or they may not be shown.
 pub(super) fn pair<'a>(view: &View<'a>) -> Option<[NodeView<'a>; 2]> {
     let leader = view.facts.leader.filter(|_| view.shows().viewpoint.is_none())?;
-    let preferred = [view.ui.scene.follower, view.server_in_repair()].into_iter().flatten();
+    // The text below is about the frame's message, so the picture must have both ends of it.
+    let link = view.subject_link().filter(|(from, to)| [*from, *to].contains(&leader.id()));
+    let peer = link.map(|(from, to)| if from == leader.id() { to } else { from });
+    let preferred = [peer, view.ui.scene.follower, view.server_in_repair()].into_iter().flatten();
     let mut followers =
         preferred.filter_map(|id| view.cluster.node(id)).chain(view.cluster.nodes());
     Some([leader, followers.find(|node| node.id() != leader.id())?])
@@ -42,16 +48,18 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
     let conflict = first_difference(follower.log(), leader.log()).map(|first| first..=follower_end);
     let conflict = deleted.or(conflict);
     let compared = view.comparison().and_then(|it| it.marked_index(follower.id()));
-    // In a deletion, the entries that are gone matter more than the one that has matched.
+    // In a deletion, the entries that are replaced matter more than the one that has matched.
     let (before, after) =
         if view.deletion(follower).is_some() { (None, compared) } else { (compared, None) };
-    let stressed = before.into_iter().chain(conflict.iter().flat_map(first_indexes)).chain(after);
+    let sent = sent_entries(view, pair);
+    let changed = conflict.iter().chain(&sent).flat_map(first_indexes);
+    let stressed = before.into_iter().chain(changed).chain(after).collect();
     let newest = leader.log().last_index().max(Index::FIRST);
     let last = conflict.as_ref().map_or(follower_end, |it| *it.end()).max(follower_end).max(newest);
     Outline {
         last,
         newest,
-        stressed: stressed.chain(sent_entries(view, pair).iter().flat_map(first_indexes)).collect(),
+        stressed,
         marked: Vec::from_iter(compared),
         log_ends: vec![follower_end, newest],
         favours_writes: true,
@@ -99,7 +107,9 @@ pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     draw_verdict(view, pair[1].id(), &table.grid, split_top(between, 1).1, buffer);
 
     let (_, below) = split_top(rest, 1 + 2 * table.style.lines);
-    let summary = wrap(&summary(view, pair, &table.grid), below.width.saturating_sub(2));
+    let width = below.width.saturating_sub(2);
+    let mut summary = commands_in_full(view, pair, &table, width);
+    summary.extend(wrap(&self::summary(view, pair, &table.grid), width));
     for (row, line) in (0..below.height).zip(&summary) {
         Pen::on(buffer, below, row, view.theme).skip(1).text(line, view.theme.text());
     }
@@ -186,6 +196,37 @@ fn draw_at_column(
     }
 }
 
+/// One line for the first conflicting command on each side, if its cell is too narrow for it. Two long commands often
+/// differ only near their ends.
+fn commands_in_full(
+    view: &View<'_>,
+    [leader, follower]: [NodeView<'_>; 2],
+    table: &Table<'_>,
+    width: u16,
+) -> Vec<String> {
+    let deletion = view.deletion(follower);
+    let first = deletion
+        .map(|it| it.first.index)
+        .or_else(|| first_difference(follower.log(), leader.log()));
+    let Some(first) = first else { return Vec::new() };
+    let line = |(server, deletion): (NodeView<'_>, Option<Deletion<'_>>)| {
+        let mut shown = table.grid.columns.iter().filter(|column| column.index >= first);
+        let (column, entry) = shown.find_map(|column| {
+            let entry = match deletion {
+                Some(deletion) => deletion.entry(column.index),
+                None => server.log().entry(column.index),
+            };
+            Some((column, entry.filter(|entry| entry.payload != Payload::Noop)?))
+        })?;
+        let verb = if deletion.is_some() { "was" } else { "is" };
+        let name = format!("{}'s #{} {verb} ", server.id(), entry.index);
+        let in_full = cell_text(view, entry, width.saturating_sub(columns(&name)));
+        let in_cell = cell_text(view, entry, table.style.shape.command_width(column.width));
+        (column.form == Form::Expanded && in_full != in_cell).then(|| name + &in_full)
+    };
+    [(leader, None), (follower, deletion)].into_iter().filter_map(line).collect()
+}
+
 /// Says how the other servers' logs compare with the leader's, after naming any deleted commands that have no room.
 fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) -> String {
     let mut sentences = Vec::new();
@@ -195,7 +236,8 @@ fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) 
         sentences.push(format!("{} {} {}.", follower.id(), deletion.verb(), deletion.described()));
     }
     let others = view.cluster.nodes().filter(|it| ![leader.id(), follower.id()].contains(&it.id()));
-    let (same, different): (Vec<_>, Vec<_>) = others.partition(|it| has_same_log(*it, leader));
+    let (same, different): (Vec<_>, Vec<_>) =
+        others.partition(|it| has_same_log(view, *it, leader));
     let name = leader.id();
     for (servers, comparison) in [(same, "the same log as"), (different, "a different log from")] {
         if !servers.is_empty() {
@@ -207,9 +249,10 @@ fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) 
     sentences.join(" ")
 }
 
-/// With a rule off, two logs can end in the same entry and still differ in what it holds.
-fn has_same_log(one: NodeView<'_>, other: NodeView<'_>) -> bool {
-    let last = one.log().last();
-    let entries = [one, other].map(|node| node.log().entry(last.index));
-    last == other.log().last() && (entries.contains(&None) || entries[0] == entries[1])
+/// By Log Matching, logs that end alike are equal. Their entries are compared only if a safety check has failed.
+fn has_same_log(view: &View<'_>, one: NodeView<'_>, other: NodeView<'_>) -> bool {
+    let is_safe = view.simulation.history().current_run().checker().is_safe();
+    let (one, other) = (one.log(), other.log());
+    let first = one.first_index().max(other.first_index());
+    one.last() == other.last() && (is_safe || one.iter_from(first).eq(other.iter_from(first)))
 }

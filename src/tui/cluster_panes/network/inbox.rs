@@ -7,7 +7,7 @@ use crate::sim::cluster::ClusterView;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::View;
-pub(crate) use crate::tui::view_model::message_list::senders;
+use crate::tui::view_model::message_list::senders;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 

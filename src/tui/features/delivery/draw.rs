@@ -5,6 +5,7 @@ use crate::tui::cluster_panes::network::inbox;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::View;
+use crate::tui::view_model::message_list::senders;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 
@@ -20,7 +21,7 @@ fn question(view: &View<'_>, receiver: NodeId, width: u16) -> Vec<Piece> {
     let theme = view.theme;
     let esc = Some(Key::plain(KeyCode::Esc));
     let mut pieces = Vec::new();
-    for sender in inbox::senders(view.cluster, receiver).iter() {
+    for sender in senders(view.cluster, receiver).iter() {
         let text = format!(" {} ", sender.0);
         pieces.push(Piece { text, style: theme.ask(), key: inbox::key_of(sender) });
         pieces.push(Piece { text: " ".to_owned(), style: theme.text(), key: None });

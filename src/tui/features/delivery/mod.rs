@@ -9,6 +9,7 @@ use crate::tui::cluster_panes::network::inbox;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode, script};
+use crate::tui::view_model::message_list::senders;
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 
 /// The question whose message to deliver. A click that presses no key cancels it.
@@ -25,7 +26,7 @@ pub(crate) const LAYER: Layer = Layer {
 /// Asks for the sender of the message that the selected server gets next.
 fn ask_for_sender(app: &mut App) -> KeyResult {
     let receiver = app.view().selected().id();
-    let senders = inbox::senders(app.simulation.view(), receiver);
+    let senders = senders(app.simulation.view(), receiver);
     let Some(sender) = senders.iter().next() else { return Ok(()) };
     // A task that allows no delivery should say so before the user has chosen.
     tasks::admit_action(app, &deliver_oldest(sender, receiver))?;
@@ -42,7 +43,7 @@ fn press(app: &mut App, key: Key) -> Flow {
     let Some(receiver) = app.ui.receiver else { return Flow::Passed };
     app.ui.clear_status();
     let key = script::to_ascii_key(key);
-    let senders = inbox::senders(app.simulation.view(), receiver);
+    let senders = senders(app.simulation.view(), receiver);
     match inbox::sender_of(key) {
         Some(sender) if senders.contains(sender) => deliver(app, sender, receiver),
         Some(_) if senders.is_empty() => {

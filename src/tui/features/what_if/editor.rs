@@ -205,7 +205,7 @@ pub(super) fn accept_edit(app: &mut App) -> KeyResult {
 }
 
 pub(super) fn say_how_to_return(app: &mut App, news: &str) {
-    let key = app.view().keymap.key_name(BindingId::LeaveEdit);
+    let key = app.view().keymap.key_name(BindingId::Return);
     app.ui.say_as_fallback(format!("{news}; {key} returns to the original"));
 }
 

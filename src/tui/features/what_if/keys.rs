@@ -5,12 +5,12 @@ use crate::tui::state::layout::SizeClass;
 use crate::tui::view_model::keymap::row::prelude::*;
 use crate::tui::widgets::log_editor::LogEditor;
 
-pub(crate) const LEAVE_EDIT: KeyBinding = row(
+pub(crate) const RETURN: KeyBinding = row(
     KeyGroup::Time,
     &[char_key('Y', fallible!(returning::return_from_question))],
     Always("return"),
 )
-.id(BindingId::LeaveEdit)
+.id(BindingId::Return)
 .help("return to your latest mark, or to the moment before an edit with I")
 .within(PANES_AND_LISTS)
 .refusal(returning::refusal)

@@ -17,7 +17,7 @@ pub(super) fn refusal(view: &View<'_>) -> Option<&'static str> {
         Some("the original run is no longer open")
     } else {
         // Each edited run has a session of its own, so the original's number is not known.
-        Some("the original run is no longer open: try --last=2, or a higher number")
+        Some("the original run is no longer open: reopen it with --last=2 (or 3, 4, ...)")
     }
 }
 
@@ -38,7 +38,7 @@ pub(super) fn return_from_question(app: &mut App) -> KeyResult {
         return leave_edit(app);
     } else {
         // The edit may be the demonstration itself, and one key too many must not discard it.
-        let key = view.keymap.key_name(BindingId::LeaveEdit);
+        let key = view.keymap.key_name(BindingId::Return);
         app.ui.say(format!("this is the marked moment: {key} again returns to before the edit"));
         app.ui.log_panes.has_warned_of_leaving_mark = true;
     }
@@ -48,6 +48,10 @@ pub(super) fn return_from_question(app: &mut App) -> KeyResult {
 pub(crate) fn return_to_mark(app: &mut App) -> KeyResult {
     app.move_in_time(Simulation::return_to_mark)?;
     app.ui.log_panes.has_warned_of_leaving_mark = false;
+    // Keys such as `J` act on the selected server, so the demonstration needs its selection back.
+    let node_count = app.simulation.view().node_count();
+    app.ui.follows_leader =
+        !app.ui.log_panes.selected_at_mark.is_some_and(|id| app.ui.select(id, node_count));
     if app.simulation.page().is_some() && app.ui.alarm.is_none() {
         lesson::pause_for_text(app);
     }
@@ -68,7 +72,7 @@ fn leave_edit(app: &mut App) -> KeyResult {
     }
     app.ui.log_panes.has_warned_of_leaving_mark = false;
     let view = app.view();
-    let key = view.keymap.key_name(BindingId::LeaveEdit);
+    let key = view.keymap.key_name(BindingId::Return);
     let more = if view.returns_to_mark() {
         if app.simulation.is_at_return_mark() {
             ", which is the mark".to_owned()

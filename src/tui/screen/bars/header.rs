@@ -93,7 +93,7 @@ pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
     }
     // While a role play waits for an answer, the key is not available.
     if view.can_return() && width >= WIDTH_WITH_RETURN_KEY && !view.ui.is_paused_for_role_play() {
-        let key = view.keymap.key_name(BindingId::LeaveEdit);
+        let key = view.keymap.key_name(BindingId::Return);
         let names_mark =
             width >= WIDTH_WITH_RETURN_TARGET && view.returns_to_mark() && !view.can_leave_edit();
         let target = if names_mark { " to mark" } else { "" };

@@ -72,12 +72,8 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     match view.ui.scene.shown {
         _ if view.ui.zoom => panes::draw(view, layout, buffer),
         Some(Scene::Election) => {
-            let ElectionAreas { ring, mut text } = ElectionAreas::of(layout);
+            let ElectionAreas { ring, text } = ElectionAreas::of(layout);
             (network::PANE.draw)(view, ring, buffer);
-            if let Some(list) = view.list_beside_ring(layout) {
-                network::messages::draw_beside_ring(view, list, buffer);
-                text.height -= list.height;
-            }
             draw_scene_text(view, layout, text, buffer);
         }
         Some(Scene::Repair) => {
@@ -89,6 +85,16 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         }
         Some(Scene::Overview) | None => draw_overview(view, layout, rest, buffer),
     }
+    if let Some(list) = view.list_beside_ring(layout) {
+        wipe(list, buffer);
+        network::messages::draw_beside_ring(view, list, buffer);
+    }
+}
+
+/// The part of a text's area that is above the list of messages, if there is one.
+fn above_list(view: &View<'_>, layout: &Layout, text: Rect) -> Rect {
+    let list = view.list_beside_ring(layout);
+    list.map_or(text, |list| Rect { height: list.y.saturating_sub(text.y), ..text })
 }
 
 /// Draws the text beside the ring or below the logs. While a line is typed, its completions take precedence.
@@ -99,7 +105,7 @@ fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Bu
         }
         return;
     }
-    let area = area.inner(Margin::new(1, 0));
+    let area = above_list(view, layout, area.inner(Margin::new(1, 0)));
     for (row, line) in (0..area.height).zip(fit_lines(text_lines(view, area), area.height)) {
         Pen::on(buffer, area, row, view.theme).line(&line);
     }
@@ -145,6 +151,7 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
     } else {
         draw_pane(left, buffer);
     }
+    let text = above_list(view, layout, text);
     let lines = fit_lines(text_lines(view, text), text.height);
     // Leave a blank line below the client line, if there is room.
     let top = u16::from(cells(lines.len()) < text.height);

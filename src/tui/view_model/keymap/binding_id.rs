@@ -43,7 +43,7 @@ pub(crate) enum BindingId {
     Explain,
     Lessons,
     EnterLogs,
-    LeaveEdit,
+    Return,
     Answers,
     Stores,
     Invariants,

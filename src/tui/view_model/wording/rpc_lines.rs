@@ -4,6 +4,7 @@ use crate::sim::explain::rpc::{Importance, RpcReport, RpcRow};
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap_beside;
+use crate::tui::view_model::View;
 use ratatui::layout::Size;
 use ratatui::text::{Line, Span};
 use std::cmp::Reverse;
@@ -35,11 +36,19 @@ pub(crate) fn fitting_rpc_lines(
     rows.iter().flat_map(|row| rpc_lines(row, theme, size.width)).collect()
 }
 
-/// Whether [`fitting_rpc_lines`] has all the rows that say what decided the outcome.
-pub(crate) fn decisive_rows_fit(report: &RpcReport, theme: &Theme, size: Size) -> bool {
-    let decisive = report.rows.iter().filter(|row| row.importance == Importance::Decisive);
-    let height: usize = decisive.map(|row| rpc_lines(row, theme, size.width).len()).sum();
-    height <= usize::from(size.height)
+impl View<'_> {
+    /// Whether the frame says what decided the outcome of the last step's RPC, so that other panes need not repeat it.
+    pub(crate) fn shows_rpc_outcome(&self) -> bool {
+        let Some(report) = self.stepped_rpc() else { return false };
+        let area = self.ui.last_frame.now_area;
+        if area.is_empty() {
+            return self.ui.scene.shown.is_some();
+        }
+        let decisive = report.rows.iter().filter(|row| row.importance == Importance::Decisive);
+        let height: usize =
+            decisive.map(|row| rpc_lines(row, self.theme, area.width - 1).len()).sum();
+        height <= usize::from(area.height)
+    }
 }
 
 /// The lines of one row. A name stays on the same line as its value.

@@ -3,7 +3,6 @@
 //! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
 //! clauses use their brief forms, and the pane wraps the result.
 
-use super::rpc_lines::decisive_rows_fit;
 use super::words::{clipped_for_line, first_that_fits};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
@@ -28,7 +27,6 @@ use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::describe_back_off;
-use ratatui::layout::Size;
 use std::fmt::Write;
 
 /// The most voters that a win lists by name.
@@ -401,12 +399,10 @@ fn explained_in_now_pane(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent])
         is_check && event.off.is_none() && report.events.iter().any(|it| it.id == event.id)
     };
     let events: Vec<_> = step.iter().filter(is_explained).map(|event| event.id).collect();
-    let area = view.ui.last_frame.now_area;
     let is_shown = !events.is_empty()
         && row.others.is_empty()
         && report.delivered.is_some()
-        && !area.is_empty()
-        && decisive_rows_fit(report, view.theme, Size::new(area.width - 1, area.height));
+        && view.shows_rpc_outcome();
     if is_shown { events } else { Vec::new() }
 }
 
