@@ -69,8 +69,8 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let list = view.list_beside_ring(layout);
     let mut layout = Cow::Borrowed(layout);
     if let Some(list) = list {
+        messages::draw_beside_ring(view, now::caption_of_list(view, &layout), list, buffer);
         layout.to_mut().make_room_for(list);
-        messages::draw_beside_ring(view, list, buffer);
     }
     for pane_place in &layout.places {
         if pane_place.pane == Pane::Logs {

@@ -188,7 +188,9 @@ fn nothing_moves_during_a_repair() {
         window.keys("H 1").press_until("e", |window| {
             let lines = row_lines(window, server);
             let may_move = hides_command
-                && ["success false", " deletes"].iter().any(|it| window.shown().contains(it));
+                && ["success false", ", but s", " deletes", " deleted"]
+                    .iter()
+                    .any(|it| window.shown().contains(it));
             for (old, new) in first_lines.iter().zip(&lines).take(line_count) {
                 // The mark of a check replaces the edge and the check mark, and a note may follow the log.
                 let end = old.iter().rposition(|letter| *letter != ' ').unwrap_or(0);

@@ -166,13 +166,21 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
     let has_write = &|index| entries_at(index).iter().any(|entry| entry.payload != Payload::Noop);
     let widths = Widths { pane, compact: style.shape.compact_width(), command, has_write, notes };
     let mut grid = outline.grid(&widths);
-    // The columns move only if a command that the message is about would be hidden.
+    // The columns move only if that reveals the first hidden command that the message is about.
     if outline.stressed.is_empty() {
         let stressed = stressed(view, outline.conflict.as_ref());
-        let is_expanded = |index| grid.column(index).is_some_and(|it| it.form == Form::Expanded);
-        if stressed.iter().any(|&index| has_write(index) && !is_expanded(index)) {
+        let is_expanded =
+            |grid: &Grid, index| grid.column(index).is_some_and(|it| it.form == Form::Expanded);
+        if let Some(&hidden) =
+            stressed.iter().find(|&&index| has_write(index) && !is_expanded(&grid, index))
+        {
             outline.stressed = stressed;
-            grid = outline.grid(&widths);
+            let moved = outline.grid(&widths);
+            if is_expanded(&moved, hidden) {
+                grid = moved;
+            } else {
+                outline.stressed.clear();
+            }
         }
     }
     // Long logs scroll to a compared entry only if it would be hidden.

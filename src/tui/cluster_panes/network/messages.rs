@@ -16,6 +16,7 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use ratatui::text::Line;
 
 /// From this width on, a message shows its number.
 const WIDTH_WITH_DETAILS: u16 = 44;
@@ -82,7 +83,12 @@ pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Op
 }
 
 /// Draws the list with a heading of its own, outside the Network pane.
-pub(crate) fn draw_beside_ring(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw_beside_ring(
+    view: &View<'_>,
+    says: Line<'static>,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let counter = if let Some(receiver) = view.ui.receiver {
         format!("to {receiver}")
     } else {
@@ -90,7 +96,8 @@ pub(crate) fn draw_beside_ring(view: &View<'_>, area: Rect, buffer: &mut Buffer)
         format!("{} of {count}", view.ui.pane_cursor(Pane::Network, count) + 1)
     };
     let is_focused = true;
-    Heading::counting(view.theme, counter).draw("Messages", is_focused, view.theme, area, buffer);
+    let heading = Heading { says, ..Heading::counting(view.theme, counter) };
+    heading.draw("Messages", is_focused, view.theme, area, buffer);
     draw(view, below_heading(area), buffer);
 }
 

@@ -167,20 +167,33 @@ fn heading_offer(view: &View<'_>, width: u16) -> Option<Offer> {
     (!placed.iter().any(|(it, _)| it.is_zoom())).then_some(offer)
 }
 
+/// The offer of the zoom for the heading of the list of messages, if that list hides the offer in this pane.
+fn offer_in_list(view: &View<'_>, layout: &Layout) -> Option<Offer> {
+    let covers_pane = view.list_beside_ring(layout)?.y == layout.place(Pane::Now)?.area.y;
+    offers::zoom(view).filter(|_| covers_pane && view.ui.receiver.is_none())
+}
+
+/// The caption for the heading of the list of messages.
+pub(crate) fn caption_of_list(view: &View<'_>, layout: &Layout) -> Line<'static> {
+    offer_in_list(view, layout).map(|offer| offer.caption(view)).unwrap_or_default()
+}
+
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
 pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
-    if view.list_beside_ring(layout).is_some_and(|list| list.contains(position)) {
-        return None;
-    }
+    let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
     if position.y + 1 == area.y {
-        let offer = heading_offer(view, area.width)?;
-        let start = area.x + columns("─ Now ─ ");
+        let (offer, name) = if is_in_list {
+            (offer_in_list(view, layout)?, "─ Messages ─ ")
+        } else {
+            (heading_offer(view, area.width)?, "─ Now ─ ")
+        };
+        let start = area.x + columns(name);
         let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
         return (start..end).contains(&position.x).then(|| offer.keys_for_click(view));
     }
     let has_offers = view.stepped_rpc().is_none() && !view.shows_presenter(layout);
-    if position.y + 1 != area.bottom() || !has_offers {
+    if position.y + 1 != area.bottom() || !has_offers || is_in_list {
         return None;
     }
     let column = position.x.checked_sub(area.x)?;

@@ -14,6 +14,7 @@ use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::{View, words};
+use ratatui::text::{Line, Span};
 
 pub(crate) const ZOOM_LABEL: &str = "full logs";
 
@@ -58,6 +59,13 @@ impl Offer {
     /// The keys, such as `[2 then x]`. The brackets keep them recognisable as keys in plain text.
     pub(super) fn keycap(&self, view: &View<'_>) -> String {
         format!("[{}]", words::key_sequence(self.keys(view).into_iter().map(name)))
+    }
+
+    /// The offer as the caption of a heading.
+    pub(super) fn caption(&self, view: &View<'_>) -> Line<'static> {
+        let keycap = Span::styled(self.keycap(view), view.theme.key());
+        let label = Span::styled(format!(" {} ", self.label), view.theme.text());
+        Line::from(vec![Span::raw(" "), keycap, label])
     }
 
     /// The keys that a click on the offer presses. A statement is typed, and the user confirms it.

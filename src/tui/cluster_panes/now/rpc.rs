@@ -7,17 +7,11 @@ use crate::tui::view_model::View;
 use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
-use ratatui::text::Span;
 
 pub(super) fn title(view: &View<'_>, width: u16) -> Heading {
     let source = view.stepped_rpc().and_then(RpcReport::source);
-    let mut heading = Heading::counting(view.theme, source.unwrap_or_default());
-    if let Some(offer) = super::heading_offer(view, width) {
-        let keycap = Span::styled(offer.keycap(view), view.theme.key());
-        let label = Span::styled(format!(" {} ", offer.label), view.theme.text());
-        heading.says.extend([Span::raw(" "), keycap, label]);
-    }
-    heading
+    let says = super::heading_offer(view, width).map(|it| it.caption(view)).unwrap_or_default();
+    Heading { says, ..Heading::counting(view.theme, source.unwrap_or_default()) }
 }
 
 pub(crate) fn draw(view: &View<'_>, report: &RpcReport, area: Rect, buffer: &mut Buffer) {

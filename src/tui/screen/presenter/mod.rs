@@ -20,6 +20,7 @@ use crate::tui::view_model::{View, words};
 use headline::draw_headline;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
+use ratatui::text::Line;
 use text::{fit_lines, text_lines};
 
 /// The network's width if the normal layout has no network.
@@ -87,7 +88,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     if let Some(list) = view.list_beside_ring(layout) {
         wipe(list, buffer);
-        network::messages::draw_beside_ring(view, list, buffer);
+        network::messages::draw_beside_ring(view, Line::default(), list, buffer);
     }
 }
 
