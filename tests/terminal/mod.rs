@@ -78,7 +78,8 @@ fn the_hidden_cursor_is_on_the_selected_row_of_a_list() {
                 let (row, column) = pty.screen().cursor_position();
                 let under_cursor = pty.screen().contents_between(row, column, row, column + 1);
                 assert_eq!(under_cursor, marker, "after {keys:?}:\n{}", pty.shown());
-                assert!(pty.screen().hide_cursor() && !positions.contains(&(row, column)));
+                let is_new = !positions.contains(&(row, column));
+                assert!(pty.screen().hide_cursor() && is_new, "after {keys:?}:\n{}", pty.shown());
                 positions.push((row, column));
                 pty.press("\x1b[B");
             }

@@ -160,8 +160,12 @@ fn a_leader_starts_in_the_term_of_its_label() {
 #[test]
 fn the_caption_of_the_logs_describes_the_rpc_that_was_delivered() {
     let mut window = TestWindow::of(5).sized(120, 40);
-    window.keys("I 1133/1/112 Enter Esc 1 t s s e").sees("s1 → s2").sees("but s2 has no #4");
-    window.keys("e").sees("s1 → s3").sees("but s3 has no #4");
+    window
+        .keys("I 1133/1/112 Enter Esc 1 t s s e")
+        .sees("s1 → s2")
+        .sees("s1▸s2: prevLogIndex 4")
+        .sees("s2 has no #4");
+    window.keys("e").sees("s1 → s3").sees("s1▸s3: prevLogIndex 4").sees("s3 has no #4");
 }
 
 #[test]

@@ -158,7 +158,8 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
         return None;
     }
     if let Some(list) = view.list_beside_ring(layout).filter(|_| view.ui.receiver.is_none()) {
-        return view.theme.selection_markers(frame, below_heading(list)).next();
+        let left_edge = Rect { width: 1, ..below_heading(list) };
+        return view.theme.selection_markers(frame, left_edge).next();
     }
     let (pane, area) = match view.ui.top_pane() {
         None | Some(Pane::Text) => (view.ui.focused_pane(), layout.inner(view.ui.focused_pane())),

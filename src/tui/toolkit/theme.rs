@@ -319,9 +319,13 @@ impl Theme {
         }
     }
 
-    /// For a key that the window suggests.
+    /// For a key that the window suggests. With colours it is not underlined, because a text's pointers are.
     pub(crate) fn key(&self) -> Style {
-        self.loud().patch(self.track()).add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
+        match self.palette {
+            Palette::Dark | Palette::Any => filled(240, 231).add_modifier(Modifier::BOLD),
+            Palette::Light => filled(251, 16).add_modifier(Modifier::BOLD),
+            Palette::Never | Palette::Sixteen => BOLD.add_modifier(Modifier::UNDERLINED),
+        }
     }
 
     /// For the state of the window, such as PAUSED.

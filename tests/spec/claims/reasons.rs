@@ -286,7 +286,10 @@ fn a_late_rejection_is_called_out_of_date_and_its_append_is_not() {
 #[test]
 fn a_repeated_vote_is_explained_by_the_first_one() {
     let mut window = stepped("cluster 3; set pipeline off", "elect s1; drop s1->s3; dup s1->s2", 2);
-    window.sees("because it had already voted for s1");
+    window
+        .sees("votedFor is s1, the same candidate")
+        .keys("Esc")
+        .sees("because it had already voted for s1");
 }
 
 #[test]
@@ -294,7 +297,7 @@ fn a_vote_from_before_a_restart_or_from_a_preset_counts_as_the_first_one() {
     let line = "crash s3; elect s1; deliver s1->s2; drop s2->s1; crash s2; restart s2; tick 4";
     stepped("cluster 3; set pipeline off", line, 0).sees("already voted for s1");
     let header = "cluster 3; preset s1 term=1; preset s2 term=2 vote=s1";
-    stepped(header, "elect s1", 1).sees("because it had already voted for s1");
+    stepped(header, "elect s1", 1).keys("Esc").sees("because it had already voted for s1");
 }
 
 #[test]
@@ -320,8 +323,7 @@ fn a_refusal_of_an_old_request_is_not_taken_for_one_of_the_new_request() {
 fn a_reply_that_ends_a_candidacy_is_reported_by_that_effect() {
     let line = "elect s2; elect s2; drop s2->s1 all; deliver s2->s3 last; elect s1; deliver s1->s2";
     let mut window = stepped("cluster 3", line, 0);
-    window.keys("1 < 2").misses("not count");
-    assert!(window.status_line().ends_with("s1 gives up its election"), "{}", window.status_line());
+    window.keys("1 < 2").misses("not count").sees("gives up its election");
 }
 
 #[test]

@@ -19,7 +19,9 @@ use std::collections::BTreeSet;
 const RIVALS: &str = "1 t 4 t 2 < 1 5 < 4";
 
 fn now(window: &mut TestWindow) -> String {
-    now_lines(&window.frame()).join(" ")
+    let lines = now_lines(&window.frame());
+    let without_store = lines.iter().filter_map(|line| line.split('│').next());
+    without_store.map(str::trim).collect::<Vec<_>>().join(" ")
 }
 
 fn lost_line(from: u64, to: u64, word: &str) -> Line {

@@ -228,17 +228,28 @@ fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
                 }
                 let mut window = after(servers, &split);
                 window.line(&format!("elect s{from}")).keys(&format!("{to} < {from}"));
-                for (size, is_presented) in SIZES.iter().flat_map(|it| [(*it, false), (*it, true)])
+                let scenes = [None, Some("scene=overview"), Some("scene=election")];
+                for (size, scene) in
+                    SIZES.iter().flat_map(|size| scenes.map(|scene| (*size, scene)))
                 {
                     window.size = size;
-                    window.app.ui.presents = is_presented;
+                    let view = scene.map_or(String::new(), |scene| format!("large {scene}"));
+                    window.app.ui.restore_focus(&format!("s{to} newest {view} Logs"), 0);
                     window.app.ui.status = None;
                     let (width, height) = size;
-                    let top = 1 + window.position_of(&format!("s{servers}  ")).1;
-                    let picture = if is_presented {
-                        Picture::within(&mut window, Rect::new(0, top, width / 2, height - 1 - top))
-                    } else {
-                        Picture::of(&mut window)
+                    let picture = match scene {
+                        None => Picture::of(&mut window),
+                        Some("scene=overview") => {
+                            let top = 1 + window.position_of(&format!("s{servers}  ")).1;
+                            Picture::within(
+                                &mut window,
+                                Rect::new(0, top, width / 2, height - 1 - top),
+                            )
+                        }
+                        Some(_) => {
+                            let ring_width = width - (width * 2 / 5).min(64);
+                            Picture::within(&mut window, Rect::new(0, 1, ring_width, height - 2))
+                        }
                     };
                     let shown = window.shown();
                     let picture = picture.unwrap_or_else(|| panic!("a card is missing:\n{shown}"));

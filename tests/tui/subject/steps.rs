@@ -30,12 +30,18 @@ fn a_stale_leaders_heartbeat_is_not_mixed_with_the_check_of_a_repair() {
     window.keys(CONFLICT).keys("1 J").sees("s2 → s1 AppendEntries").sees("success true");
     assert_eq!(line(&mut window), Some(Line::new(2, 1, "heartbeat")));
     assert_eq!(marks(&mut window), [(1, Some(5)), (2, Some(5))]);
-    window.sees("prevLogIndex 5, prevLogTerm 1, and s1's #5 has term 1").sees("s2's view");
+    window
+        .sees("s2▸s1: prevLogIndex 5, prevLogTerm 1")
+        .sees("s1 has #5 of term 1")
+        .sees("s2's view");
     assert_eq!(selected_row(&mut window), "29 s1 acknowledges up to #5 to s2");
 
     window.press_until("J", |window| window.shown().contains("s4 → s1"));
     assert_eq!(marks(&mut window), [(1, Some(5)), (4, Some(5))]);
-    window.sees("but s1's #5 has term 1").sees("success false");
+    window
+        .sees("s4▸s1: prevLogIndex 5, prevLogTerm 2")
+        .sees("s1's #5 has term 1, not 2")
+        .sees("success false");
 }
 
 #[test]
