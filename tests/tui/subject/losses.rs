@@ -183,7 +183,10 @@ fn a_dropped_request_says_when_it_is_sent_again() {
 #[test]
 fn nothing_is_predicted_past_an_action_that_going_forward_repeats() {
     let mut window = TestWindow::of(5);
-    window.keys("1 t 3 d d").sees("s1 leads and sends s3").sees("in 2 ticks").keys("1 x E");
+    window
+        .keys("1 t 3 d d")
+        .sees("s1 will send s3 AppendEntries as leader in 2 ticks")
+        .keys("1 x E");
     window.sees("lost because you dropped it").misses("in 2 ticks");
 }
 

@@ -150,7 +150,7 @@ impl LostRpc {
                 MessageSummary::Vote(_) | MessageSummary::VoteReply(_),
                 MessageSummary::Append { .. },
             ) => {
-                format!("leads and sends {peer} {name}")
+                format!("will send {peer} {name} as leader")
             }
             _ => format!("sends {peer} {name}"),
         }
