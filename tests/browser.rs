@@ -362,6 +362,15 @@ fn no_text_on_the_page_mentions_a_terminal() {
 }
 
 #[test]
+fn the_projector_has_its_scenes_on_a_page() {
+    let mut tab = Tab::open("");
+    tab.press(&["V", "4", "t", "e"]).sees("3 votes win").sees("voted s4");
+    let conflict = "elect s1; settle; isolate s1; submit s1 Tea=Green; elect s2; settle; heal";
+    let mut tab = Tab::open(&format!("do={conflict}"));
+    tab.press(&["V", "1", "J", "J"]).sees("s2's nextIndex for s1").sees("Tea=Green");
+}
+
+#[test]
 fn a_lecture_opens_with_keys_to_tap_and_says_how_to_enlarge_the_page() {
     let mut tab = Tab::open("lecture");
     tab.sees(" n  next");

@@ -142,23 +142,22 @@ impl LogCheck {
     fn captions_beside_report(&self, view: &View<'_>, leader: NodeId) -> Vec<String> {
         let link = format!("{leader}{}{}", view.theme.signs.next, self.follower);
         let fields = format!("prevLogIndex {}, prevLogTerm {}", self.prev.index, self.prev.term);
-        let Some(moved) = next_index_move(view, leader, self.follower) else {
+        // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
+        let moved = next_index_move(view, leader, self.follower);
+        let Some(moved) = moved.filter(|moved| moved.to == self.prev.index.next()) else {
             return vec![
                 format!("{link}: {fields}"),
                 fields,
                 format!("checks #{}", self.prev.index),
             ];
         };
-        // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
-        let is_cause = moved.to == self.prev.index.next();
         let moved = format!("nextIndex {}", moved.text(view.theme));
-        let with_fields =
-            [format!("{link}: {moved}, so {fields}"), format!("{moved}, so {fields}")];
-        with_fields
-            .into_iter()
-            .filter(|_| is_cause)
-            .chain([format!("{link}: {moved}"), moved])
-            .collect()
+        vec![
+            format!("{link}: {moved}, so {fields}"),
+            format!("{moved}, so {fields}"),
+            format!("{link}: {moved}"),
+            moved,
+        ]
     }
 
     /// The check in the words of Figure 2, longest first:
@@ -356,14 +355,20 @@ impl LogChecks {
 
 /// A leader's lowering of nextIndex after a rejection.
 pub(crate) struct NextIndexMove {
-    from: Index,
+    /// `None` with pipelining, where nextIndex may have run ahead of the rejected append.
+    from: Option<Index>,
     pub(crate) to: Index,
 }
 
 impl NextIndexMove {
-    /// `6 → 5`
+    /// `6 → 5`, or `back to 5`.
     pub(crate) fn text(&self, theme: &Theme) -> String {
-        format!("{} {} {}", self.from, if theme.is_ascii() { "->" } else { "→" }, self.to)
+        match self.from {
+            Some(from) => {
+                format!("{from} {} {}", if theme.is_ascii() { "->" } else { "→" }, self.to)
+            }
+            None => format!("back to {}", self.to),
+        }
     }
 }
 
@@ -377,7 +382,10 @@ pub(crate) fn next_index_move(
         view.subject_message().filter(|it| it.involves(leader) && it.involves(follower))?;
     let move_in = |decision| match decision {
         Event::BackedOff { peer, from, to, .. } if peer == follower && to < from => {
-            Some(NextIndexMove { from, to })
+            Some(NextIndexMove {
+                from: (!view.cluster.rules().is_pipelining()).then_some(from),
+                to,
+            })
         }
         _ => None,
     };

@@ -315,15 +315,15 @@ fn the_caption_derives_only_an_appends_fields_from_next_index() {
     let mut move_count = 0;
     window.keys("1").press_until("e", |window| {
         let shown = window.shown();
-        if let Some(caption) = shown.lines().find(|line| line.contains("s3▸s1: nextIndex ")) {
+        if let Some(caption) = shown.lines().find(|line| line.contains(", so prevLogIndex ")) {
             move_count += 1;
             let next_index = number_after("→ ", caption).expect("it names the new index");
             let prev_index = number_after("so prevLogIndex ", caption);
-            assert!(prev_index.is_none_or(|index| index + 1 == next_index), "{shown}");
+            assert_eq!(prev_index, Some(next_index - 1), "{shown}");
         }
         shown.contains("s1 deletes")
     });
-    assert!(move_count >= 2, "{move_count}");
+    assert!(move_count > 0);
 }
 
 #[test]
@@ -371,4 +371,13 @@ fn a_question_neither_hides_nor_derails_a_repair() {
     assert_eq!(window.app.ui.selected.0, 1);
     assert!(window.app.ui.focus_words().contains(" marked=s1 "));
     window.press_until("J", |window| window.shown().contains("s1 deletes"));
+}
+
+#[test]
+fn with_pipelining_the_picture_does_not_guess_the_old_next_index() {
+    let play = "cluster 3\npreset s1 s2 log=[1 3 3]\npreset s3 log=[1 2 2]\n";
+    let mut window = TestWindow::playing(play);
+    window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all");
+    window.line("deliver s1->s3 append; deliver s3->s1 append-reply").keys("V");
+    window.sees("nextIndex[s3] 5 → 2").sees("s1's nextIndex for s3: back to 2");
 }

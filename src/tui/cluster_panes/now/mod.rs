@@ -75,10 +75,7 @@ pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'stat
     if !is_split && view.server_in_repair().is_none() {
         return None;
     }
-    // A sequence of keys is coaching, which the audience does not need.
-    let placed = placed_offers(view, situation, width + 1)
-        .into_iter()
-        .filter(|(it, _)| it.keys(view).len() == 1);
+    let placed = placed_offers(view, situation, width + 1).into_iter();
     let texts: Vec<_> = placed.map(|(it, _)| format!("{} {}", it.keycap(view), it.label)).collect();
     Some(Line::styled(texts.join(&" ".repeat(OFFER_GAP.into())), view.theme.label()))
 }

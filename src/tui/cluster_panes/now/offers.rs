@@ -45,7 +45,7 @@ impl Offer {
     }
 
     /// The server's digit, unless that server is already selected, and then the binding's key.
-    pub(super) fn keys(&self, view: &View<'_>) -> Vec<Key> {
+    fn keys(&self, view: &View<'_>) -> Vec<Key> {
         let digit = match self.server {
             // The digit is needed to move the focus.
             Some(server) if self.is_zoom() => Some(server.0.to_string()),
