@@ -9,6 +9,7 @@ mod card_text;
 mod cards;
 mod heading;
 pub(crate) mod inbox;
+pub(crate) mod losses;
 pub(crate) mod message_signs;
 pub(crate) mod messages;
 pub(crate) mod regions;
@@ -17,7 +18,7 @@ pub(crate) mod traffic;
 
 use super::details;
 use crate::raft::ids::NodeId;
-use crate::raft::transport::{InFlight, MessageKind, MessageNumber};
+use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
@@ -31,6 +32,7 @@ use crate::tui::toolkit::ring::flights::{FlightPath, Rank};
 use crate::tui::toolkit::ring::seats::are_apart;
 use crate::tui::view_model::subject::{FrameSubject, SubjectMessage};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
+use losses::shown_losses;
 use message_signs::MessageSign;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect, Size};
@@ -64,8 +66,6 @@ const FAINT_MARKS_MAX: u32 = 20;
 const FAINT_CANDIDATES_MAX: usize = 200;
 /// The subject's reply stays this close to its sender, so that it does not seem to come from a server on its way.
 const REPLY_PROGRESS_MAX: f64 = 0.2;
-/// The most lost messages that each get their own cross.
-const CROSSES_MAX: usize = 6;
 /// The fraction of a faulty link that is drawn, starting at the blocked sender.
 const CUT_FRACTION: f64 = 0.22;
 /// The fraction that is drawn from the other end, if that direction works.
@@ -271,18 +271,6 @@ fn faint_marks(
 
 fn cross(lost: &LostMessage, sign: MessageSign) -> Placement {
     (lost.number, (FlightPath::lost(lost.from, lost.to), sign))
-}
-
-/// The messages that the last action lost, apart from heartbeats.
-fn shown_losses<'a>(view: &View<'a>) -> Vec<&'a LostMessage> {
-    let all_lost = view.simulation.feed().lost();
-    let mut losses: Vec<_> = all_lost.filter(|it| it.kind != MessageKind::Heartbeat).collect();
-    // Many crosses would bury the walls, so each sender then gets only one.
-    if losses.len() > CROSSES_MAX {
-        losses.sort_by_key(|lost| lost.from);
-        losses.dedup_by_key(|lost| lost.from);
-    }
-    losses
 }
 
 /// Adds the faulty links and the walls. Returns the points at which messages are stopped, each with its fault.

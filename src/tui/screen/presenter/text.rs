@@ -5,7 +5,7 @@ use crate::raft::node::event::words::Wording;
 use crate::session::Page;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
-use crate::tui::cluster_panes::now;
+use crate::tui::cluster_panes::{network, now};
 use crate::tui::screen::reading_column::page_lines;
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::wrap::wrap;
@@ -100,6 +100,12 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
         None if is_animating => add_paragraph("Watch what happens.", emphasis),
         None if view.simulation.is_busy() => {}
         None => add_paragraph("space: watch it happen", emphasis),
+    }
+    if let Some(sentence) = network::losses::sentence(view).filter(|_| !is_animating) {
+        let loss_lines = wrap(&sentence, area.width);
+        if cells(lines.len() + loss_lines.len()) <= area.height {
+            lines.extend(loss_lines.into_iter().map(|line| Line::styled(line, view.theme.lost())));
+        }
     }
     lines
 }
