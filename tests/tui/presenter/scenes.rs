@@ -381,3 +381,21 @@ fn with_pipelining_the_picture_does_not_guess_the_old_next_index() {
     window.line("deliver s1->s3 append; deliver s3->s1 append-reply").keys("V");
     window.sees("nextIndex[s3] 5 → 2").sees("s1's nextIndex for s3: back to 2");
 }
+
+#[test]
+fn starting_an_election_by_hand_shows_the_ring_until_it_is_won() {
+    for servers in 3..=9 {
+        let mut window = after(servers, "elect s1; settle; submit City=Oslo; settle; crash s1");
+        assert_eq!(scene(window.keys("V")), Scene::Overview);
+        assert_eq!(scene(window.keys("3 t")), Scene::Election, "{}", window.shown());
+        let count = format!("1 of {servers} votes");
+        assert_eq!(window.shown().matches(&count).count(), 1, "{}", window.shown());
+        window.sees("s3 starts an election");
+        window.press_until("s", |window| {
+            let has_won = window.view().leader().is_some();
+            let expected = if has_won { Scene::Overview } else { Scene::Election };
+            assert_eq!(scene(window), expected, "{}", window.shown());
+            has_won
+        });
+    }
+}

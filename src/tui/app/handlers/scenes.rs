@@ -3,7 +3,9 @@
 //! A scene stays until the other one is needed. The election scene begins only while there is no leader, and the repair
 //! scene only while there is one, so late messages of either kind cannot make the picture flicker.
 
+use crate::raft::node::Event;
 use crate::raft::transport::MessageKind;
+use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::explain::conflict::first_difference;
 use crate::tui::state::{App, Scene};
 use crate::tui::view_model::View;
@@ -72,18 +74,30 @@ impl App {
     }
 }
 
-/// Whether the frame is about a vote or lets the user choose one, and no server has won yet.
+/// Whether the frame is about an election that no server has won yet: it shows a vote, lets the user choose one, or follows
+/// the user's start of the election.
 fn is_about_open_election(view: &View<'_>) -> bool {
     use MessageKind::{PreVote, PreVoteReply, Vote, VoteReply};
     let is_vote = |kind| matches!(kind, Vote | VoteReply | PreVote | PreVoteReply);
     let is_about_vote = match view.subject() {
         Some(FrameSubject::Step(_)) => view.first_candidate().is_some(),
-        None => view.ui.receiver.is_some() && view.first_candidate().is_some(),
+        None => {
+            view.first_candidate().is_some()
+                && (view.ui.receiver.is_some() || has_user_started_election(view))
+        }
         subject => {
             subject.and_then(FrameSubject::contents).is_some_and(|(_, it)| is_vote(it.kind()))
         }
     };
     is_about_vote && view.current_leader().is_none()
+}
+
+/// Whether the user has made a server start an election in this tick.
+fn has_user_started_election(view: &View<'_>) -> bool {
+    let events = view.simulation.feed().newest_first();
+    events.take_while(|event| event.tick == view.cluster.now()).any(|event| {
+        event.cause == Cause::Hand && matches!(event.fact, Fact::Node(Event::Campaign { .. }))
+    })
 }
 
 /// Whether the work that a scene shows is finished.

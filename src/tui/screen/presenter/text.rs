@@ -24,6 +24,15 @@ fn is_decisive(event: &ClusterEvent) -> bool {
     is_vote || (is_turning_point(event) && !is_commit)
 }
 
+/// Whether a candidate casts or counts its own vote. The headline already has that vote.
+fn is_own_vote(event: &ClusterEvent) -> bool {
+    match event.fact {
+        Fact::Node(Event::VoteGranted { to, .. }) => event.node == Some(to),
+        Fact::Node(Event::VoteCounted { from, .. }) => event.node == Some(from),
+        _ => false,
+    }
+}
+
 /// Fits the lines into `height` rows. Drops blank lines first, then joins the overflow into the last row, where the pen
 /// truncates it.
 pub(super) fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<'static>> {
@@ -72,7 +81,7 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
         view.simulation
             .feed()
             .newest_first()
-            .find(|event| is_worth_showing(event) && view.may_show(event))
+            .find(|event| is_worth_showing(event) && !is_own_vote(event) && view.may_show(event))
     };
     let emphasis = view.theme.loud();
     // Describe a recent deletion instead of the newest event, which would only be the end of the same log repair.
