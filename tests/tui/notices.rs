@@ -2,6 +2,7 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
 use crate::support::window::live::SECOND;
 use crate::support::window::scenarios::after;
 use granary::tui::input::Input;
@@ -125,7 +126,8 @@ fn a_delivery_after_an_alarm_is_reported_with_its_effect() {
     let mut window = before_second_vote();
     window.keys("e").sees("✗ VIOLATED").keys("4 < 2");
     assert_eq!(window.status_line(), "delivered the vote request from s2 to s4");
-    window.sees("s4 votes for s2");
+    let now = now_lines(&window.frame());
+    assert!(now.iter().any(|line| line.contains("s4 votes for s2")), "{}", window.shown());
 }
 
 #[test]

@@ -323,7 +323,7 @@ fn a_refusal_of_an_old_request_is_not_taken_for_one_of_the_new_request() {
 fn a_reply_that_ends_a_candidacy_is_reported_by_that_effect() {
     let line = "elect s2; elect s2; drop s2->s1 all; deliver s2->s3 last; elect s1; deliver s1->s2";
     let mut window = stepped("cluster 3", line, 0);
-    window.keys("1 < 2").misses("not count").sees("gives up its election");
+    window.keys("1 < 2").misses("not count").sees("s1 enters term 2 and gives up its election");
 }
 
 #[test]

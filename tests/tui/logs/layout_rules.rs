@@ -169,11 +169,10 @@ fn nothing_moves_during_a_repair() {
     let mut still_count = 0;
     for seed in seeds() {
         let mut conflict = Conflict::random(seed, if seed % 5 == 0 { 60 } else { 0 });
-        let [_, before] = conflict.rows();
+        let [stale_cells, before] = conflict.rows();
         // A conflicting command that is hidden gets room while a message is about it.
-        let [stale_cells, _] = conflict.rows();
-        let conflict_cells = stale_cells.iter().rev().take(conflict.positions.clone().count());
-        let hides_command = conflict_cells.into_iter().any(|cell| cell.text.is_empty());
+        let mut conflict_cells = stale_cells.iter().rev().take(conflict.positions.clone().count());
+        let hides_command = conflict_cells.any(|cell| cell.text.is_empty());
         conflict.window.keep_overview();
         let mut window = conflict.window;
         if seed % 2 == 0 {

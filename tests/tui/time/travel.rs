@@ -32,13 +32,15 @@ fn path_independent_frame(window: &mut TestWindow) -> String {
         |(row, line): (usize, &str)| line.chars().skip(if row < 8 { 0 } else { 30 }).collect();
     let mut lines: Vec<String> = shown.lines().enumerate().map(without).collect();
     // What follows a loss is predicted only while no recorded action lies ahead, and the prediction displaces other rows of
-    // Now. So only the reason is compared.
+    // Now. So only the message's name and the reason are compared.
     let row_of = |words: &str| lines.iter().position(|line| line.contains(words));
     if let (Some(now), Some(loss), Some(why)) =
         (row_of("─ Now ─"), row_of(" lost because"), row_of("─ Why ─"))
     {
         lines.drain(loss + 1..why);
-        lines.drain(now + 1..loss);
+        let name = (now + 1..loss).rfind(|row| lines[*row].contains(" → s")).expect("it is named");
+        lines.drain(name + 1..loss);
+        lines.drain(now + 1..name);
     }
     lines[1..lines.len() - 1].join("\n")
 }
