@@ -5,7 +5,7 @@ use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
 use ratatui::layout::Rect;
 
-/// The widths of the text beside the ring. The least one has room for a field of an RPC and its value.
+/// The widths of the text beside the ring. The minimum has room for a field of an RPC and its value.
 const TEXT_WIDTH_MIN: u16 = 32;
 const TEXT_WIDTH_MAX: u16 = 64;
 

@@ -127,7 +127,7 @@ impl Comparison {
         let verdict = self.verdicts.iter().find(|verdict| verdict.follower == follower)?;
         let (sign, text) = match &verdict.at_column {
             Some((true, text)) => ('=', text.clone()),
-            Some((false, text)) => (if theme.is_ascii() { '#' } else { '≠' }, text.clone()),
+            Some((false, text)) => (theme.differs_sign(), text.clone()),
             None => ('?', format!("{follower} has yet to check this")),
         };
         Some((sign, text, verdict.style))

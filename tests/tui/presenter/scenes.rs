@@ -399,3 +399,18 @@ fn starting_an_election_by_hand_shows_the_ring_until_it_is_won() {
         });
     }
 }
+
+#[test]
+fn a_lost_message_is_not_blamed_for_an_earlier_deletion() {
+    let mut window = diverged(7, &["Ferry=Cancelled"]);
+    window.keys("V 1").press_until("J", |window| window.shown().contains("s1 deletes"));
+    window.misses("earlier").keys("d d").sees("lost because you dropped it");
+    window.sees("s1 deleted this earlier");
+}
+
+#[test]
+fn a_play_does_not_promise_that_the_picture_follows_the_steps() {
+    let mut window =
+        TestWindow::playing("cluster 3\nnote \"Before.\"\nelect s1\nnote \"After.\"\n");
+    window.keys("V v v v v").sees("the picture is automatic again").misses("your steps");
+}

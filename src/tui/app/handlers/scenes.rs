@@ -68,8 +68,8 @@ impl App {
         self.ui.say(match self.ui.scene.chosen {
             Some(Scene::Election) => "the ring stays: v shows the logs",
             Some(Scene::Repair) => "the logs stay: v shows the overview",
-            Some(Scene::Overview) => "the overview stays: v lets the picture follow your steps",
-            None => "the picture follows your steps: v chooses one that stays",
+            Some(Scene::Overview) => "the overview stays: v makes the picture automatic again",
+            None => "the picture is automatic again: v chooses one that stays",
         });
     }
 }

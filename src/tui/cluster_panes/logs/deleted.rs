@@ -92,10 +92,10 @@ pub(super) fn label_below(
     let verb = deletion.verb();
     let mut labels = vec![format!("{server} {verb} {object}")];
     // Beside a later message, the plain label would seem to blame that message.
-    let has_deleted = |decision| matches!(decision, Event::Truncated { .. });
-    if view.subject_message().is_some_and(|message| !message.decisions().any(has_deleted))
-        && !deletion.is_loss()
-    {
+    let has_subject_deleted = view.subject_message().is_some_and(|message| {
+        message.decisions().any(|decision| matches!(decision, Event::Truncated { .. }))
+    });
+    if view.subject_link().is_some() && !has_subject_deleted && !deletion.is_loss() {
         labels
             .splice(..0, [format!("{server} {verb} {object} earlier"), format!("{verb} earlier")]);
     }

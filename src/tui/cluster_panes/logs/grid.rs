@@ -119,10 +119,10 @@ pub(super) struct Outline {
     pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,
-    /// The entries after a conflict will be sent, so their commands come before those of no-ops.
+    /// Whether clients' commands get room before no-ops do, as they should during a conflict.
     pub(super) favours_writes: bool,
     /// The entries that the frame's message compares, deletes or sends, most important first.
-    pub(super) stressed: Vec<Index>,
+    pub(super) prioritized: Vec<Index>,
     /// The indexes whose terms are highlighted.
     pub(super) marked: Vec<Index>,
     /// Without their last entries, logs of different lengths would look alike.
@@ -191,10 +191,10 @@ impl Outline {
         }
         let starts = self.mentioned.iter().map(|range| *range.start());
         builder.show_in_order(self.marked.iter().copied().chain(starts), Form::Compact);
-        if !self.stressed.is_empty() {
+        if !self.prioritized.is_empty() {
             builder.show(self.last, Form::Compact);
         }
-        for &index in &self.stressed {
+        for &index in &self.prioritized {
             let form = if (widths.has_write)(index) { Form::Expanded } else { Form::Compact };
             builder.show(index, form);
         }

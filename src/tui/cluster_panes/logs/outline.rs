@@ -73,7 +73,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     let conflict = conflict(view);
     let outline = Outline {
         favours_writes: conflict.is_some() && !view.shows().steady_layout,
-        stressed: Vec::new(),
+        prioritized: Vec::new(),
         last: log_ends.last().copied().unwrap_or_default(),
         newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
         only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
@@ -91,7 +91,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
 
 /// While the frame is about a message that repairs a conflict: the compared entry, and then the conflict. A
 /// play's pages choose their own entries.
-fn stressed(view: &View<'_>, conflict: Option<&RangeInclusive<Index>>) -> Vec<Index> {
+fn prioritized(view: &View<'_>, conflict: Option<&RangeInclusive<Index>>) -> Vec<Index> {
     let is_about_repair =
         !view.shows().steady_layout && view.follower_repaired_by_subject().is_some();
     let (Some(conflict), Some(comparison)) =
@@ -167,19 +167,19 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
     let widths = Widths { pane, compact: style.shape.compact_width(), command, has_write, notes };
     let mut grid = outline.grid(&widths);
     // The columns move only if that reveals the first hidden command that the message is about.
-    if outline.stressed.is_empty() {
-        let stressed = stressed(view, outline.conflict.as_ref());
+    if outline.prioritized.is_empty() {
+        let prioritized = prioritized(view, outline.conflict.as_ref());
         let is_expanded =
             |grid: &Grid, index| grid.column(index).is_some_and(|it| it.form == Form::Expanded);
         if let Some(&hidden) =
-            stressed.iter().find(|&&index| has_write(index) && !is_expanded(&grid, index))
+            prioritized.iter().find(|&&index| has_write(index) && !is_expanded(&grid, index))
         {
-            outline.stressed = stressed;
+            outline.prioritized = prioritized;
             let moved = outline.grid(&widths);
             if is_expanded(&moved, hidden) {
                 grid = moved;
             } else {
-                outline.stressed.clear();
+                outline.prioritized.clear();
             }
         }
     }

@@ -53,13 +53,13 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
         if view.deletion(follower).is_some() { (None, compared) } else { (compared, None) };
     let sent = sent_entries(view, pair);
     let changed = conflict.iter().chain(&sent).flat_map(first_indexes);
-    let stressed = before.into_iter().chain(changed).chain(after).collect();
+    let prioritized = before.into_iter().chain(changed).chain(after).collect();
     let newest = leader.log().last_index().max(Index::FIRST);
     let last = conflict.as_ref().map_or(follower_end, |it| *it.end()).max(follower_end).max(newest);
     Outline {
         last,
         newest,
-        stressed,
+        prioritized,
         marked: Vec::from_iter(compared),
         log_ends: vec![follower_end, newest],
         favours_writes: true,
@@ -79,7 +79,7 @@ fn sent_entries(
     };
     let is_on_link = subject.link() == Some((leader.id(), follower.id()));
     let is_current = is_on_link && term == leader.hard_state().term;
-    (is_current && count > 0).then(|| prev.index.next()..=Index(prev.index.0 + count))
+    (is_current && count > 0).then(|| prev.index.next()..=prev.index.plus(count))
 }
 
 /// Draws the picture at the top of `area`, and returns its height, including a blank line below it.

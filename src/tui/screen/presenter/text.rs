@@ -24,7 +24,8 @@ fn is_decisive(event: &ClusterEvent) -> bool {
     is_vote || (is_turning_point(event) && !is_commit)
 }
 
-/// Whether a candidate casts or counts its own vote. The headline already has that vote.
+/// Whether a candidate casts or counts its own vote. The start of its election is the better text, because the
+/// headline usually has the count.
 fn is_own_vote(event: &ClusterEvent) -> bool {
     match event.fact {
         Fact::Node(Event::VoteGranted { to, .. }) => event.node == Some(to),
