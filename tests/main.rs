@@ -33,6 +33,7 @@ mod mutations;
 mod node;
 mod old_names;
 mod plays;
+mod practice;
 mod rules;
 mod rules_switched_off;
 #[cfg(unix)]

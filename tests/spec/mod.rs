@@ -27,6 +27,7 @@ mod members;
 mod network;
 mod observe;
 mod plays;
+mod practice;
 mod prevote;
 mod reads;
 mod replication;

@@ -13,6 +13,7 @@ pub mod left_out;
 pub mod lines;
 pub mod loops;
 pub mod play_files;
+pub mod practice;
 #[cfg(unix)]
 pub mod preload;
 pub mod process;

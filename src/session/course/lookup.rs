@@ -1,10 +1,23 @@
-//! Finds the lesson or challenge that a user asks for, as in `lesson 2` or `challenge two leaders`.
+//! Finds the lesson, challenge or practice problem that a user asks for, as in `lesson 2` or `challenge two leaders`.
 
+use super::practice::Problem;
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
 use crate::raft::text::visible;
+use crate::sim::play::names::is_number;
 
 const NUMBER_WORDS: [&str; 10] =
     ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+
+/// Returns the usual name of the play that a request such as `8`, `challenge 2` or `practice` means. `entropy` picks a
+/// practice problem if the request has no number. Returns `None` for any other request. The error is a message for the
+/// user.
+pub fn usual_name(request: &str, entropy: u64) -> Option<Result<String, String>> {
+    if let Some(problem) = Problem::named(request, entropy) {
+        return Some(problem.map(|problem| problem.to_string()));
+    }
+    let found = if is_number(request) { find(&format!("lesson {request}")) } else { find(request) };
+    Some(found?.map(|play| play.name.to_owned()))
+}
 
 /// Finds a play by its number, or by words from its name or title. Returns `None` if `request` does not ask for one
 /// lesson or challenge. The error is a message for the user.

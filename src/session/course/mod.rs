@@ -1,6 +1,6 @@
 //! Implements the course: built-in plays ([`shipped`]), the paper's figures ([`figures`]), guesses and tasks
-//! ([`lesson`]), acting as a server ([`role_play`]), saved progress ([`progress`]), lecture chapters ([`lecture`]) and
-//! the grading of submissions ([`grading`]).
+//! ([`lesson`]), acting as a server ([`role_play`]), saved progress ([`progress`]), lecture chapters ([`lecture`]),
+//! generated exam problems ([`practice`]) and the grading of submissions ([`grading`]).
 
 #[doc(hidden)]
 pub mod figures;
@@ -11,6 +11,8 @@ pub mod lesson;
 #[doc(hidden)]
 pub mod lookup;
 mod pipelined;
+#[doc(hidden)]
+pub mod practice;
 pub mod progress;
 pub mod role_play;
 pub mod shipped;

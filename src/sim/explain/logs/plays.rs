@@ -17,7 +17,7 @@ use crate::raft::node::settings::Backtrack;
 use crate::raft::text::in_quotes;
 
 /// The settings for a run that the user may continue from the given logs. They match the answers' assumptions.
-const PRESET_SETTINGS: [&str; 3] = ["pipeline off", "noop off", "backtrack one"];
+pub(crate) const PRESET_SETTINGS: [&str; 3] = ["pipeline off", "noop off", "backtrack one"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 5] =
     ["pipeline off", "election off", "batch 1", "noop off", "backtrack one"];
@@ -234,7 +234,7 @@ impl Answers {
     }
 }
 
-fn header(title: &str, servers: usize, settings: &[&str]) -> Vec<String> {
+pub(crate) fn header(title: &str, servers: usize, settings: &[&str]) -> Vec<String> {
     let mut lines = vec![format!("title \"{title}\""), format!("cluster {servers}")];
     lines.extend(settings.iter().map(|setting| format!("set {setting}")));
     lines

@@ -36,13 +36,13 @@ impl LogEnd {
 
 /// The changes that one term's leader makes to the logs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Round {
-    pub(super) term: Term,
-    pub(super) leader: NodeId,
+pub(crate) struct Round {
+    pub(crate) term: Term,
+    pub(crate) leader: NodeId,
     /// The number of entries that the leader appends.
-    pub(super) appended: u64,
+    pub(crate) appended: u64,
     /// The followers whose logs change, each with the prefix of the leader's log that it has afterwards.
-    pub(super) copies: Vec<(NodeId, LogEnd)>,
+    pub(crate) copies: Vec<(NodeId, LogEnd)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -53,7 +53,7 @@ pub(crate) struct LogTree {
 }
 
 impl LogTree {
-    pub(super) fn empty(servers: usize) -> Self {
+    pub(crate) fn empty(servers: usize) -> Self {
         Self { bases: BTreeMap::new(), logs: vec![LogEnd::EMPTY; servers] }
     }
 
@@ -111,7 +111,7 @@ impl LogTree {
         tree
     }
 
-    pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.logs.len()).map(NodeId::at_slot)
     }
 
@@ -150,7 +150,7 @@ impl LogTree {
         self.common_prefix(log, entry) == entry
     }
 
-    pub(super) fn common_prefix(&self, mut left: LogEnd, mut right: LogEnd) -> LogEnd {
+    pub(crate) fn common_prefix(&self, mut left: LogEnd, mut right: LogEnd) -> LogEnd {
         while left.term != right.term {
             let higher = if left.term > right.term { &mut left } else { &mut right };
             *higher = self.base(higher.term);
@@ -159,12 +159,17 @@ impl LogTree {
     }
 
     /// The entry of a log at an index, which must not be beyond its end.
-    pub(super) fn entry_at(&self, log: LogEnd, index: Index) -> LogEnd {
+    pub(crate) fn entry_at(&self, log: LogEnd, index: Index) -> LogEnd {
         if index == Index::ZERO {
             return LogEnd::EMPTY;
         }
         let run = self.runs(log).take_while(|run| run.index >= index).last();
         LogEnd { term: run.map_or(Term::ZERO, |run| run.term), index }
+    }
+
+    /// The term of each entry of a log.
+    pub(crate) fn terms(&self, log: LogEnd) -> Vec<Term> {
+        (1..=log.index.0).map(|index| self.entry_at(log, Index(index)).term).collect()
     }
 
     /// The first entry of `other` that `log` lacks.
@@ -173,7 +178,7 @@ impl LogTree {
         (shared != other).then(|| self.entry_at(other, shared.index.next()))
     }
 
-    pub(super) fn servers_where(&self, is_wanted: impl Fn(LogEnd) -> bool) -> NodeSet {
+    pub(crate) fn servers_where(&self, is_wanted: impl Fn(LogEnd) -> bool) -> NodeSet {
         self.servers().filter(|server| is_wanted(self.log(*server))).collect()
     }
 
@@ -185,7 +190,7 @@ impl LogTree {
     }
 
     /// The servers that can win the next election.
-    pub(super) fn winners(&self) -> NodeSet {
+    pub(crate) fn winners(&self) -> NodeSet {
         self.servers().filter(|server| self.votes(*server).is_enough()).collect()
     }
 
@@ -201,7 +206,7 @@ impl LogTree {
         *log
     }
 
-    pub(super) fn apply(&mut self, round: &Round) {
+    pub(crate) fn apply(&mut self, round: &Round) {
         self.append(round.leader, round.term, round.appended);
         for (follower, log) in &round.copies {
             self.logs[follower.slot()] = *log;

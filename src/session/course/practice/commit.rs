@@ -1,0 +1,176 @@
+//! The fourth question: given the values of `matchIndex`, what is the leader's `commitIndex` after a reply?
+
+use super::draft::{Draft, WrongChoice, pick};
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::node::RuleName;
+use crate::raft::node::event::words::entries;
+use crate::raft::rng::SeededRng;
+use crate::raft::text::join_with;
+
+/// The most entries that the leader appends, and how often it appends one while a reply is in flight.
+const WRITES_MAX: u64 = 3;
+const WRITE_PERCENT: u64 = 15;
+/// How many random orders are tried.
+const ORDERS_MAX: usize = 8;
+
+/// The moment before a leader gets a reply that acknowledges entries.
+struct Reply {
+    draft: Draft,
+    leader: NodeId,
+    follower: NodeId,
+    acknowledged: Index,
+}
+
+/// Returns `None` if no random order of replies suits the question.
+pub(super) fn question(
+    start: &Draft,
+    leader: NodeId,
+    does_commit_advance: bool,
+    rng: &mut SeededRng,
+) -> Option<Draft> {
+    let elected = start.after_election(leader);
+    (0..ORDERS_MAX).find_map(|_| try_order(elected.clone(), leader, does_commit_advance, rng))
+}
+
+/// Lets a new leader append and replicate in a random order, up to a reply that a mistake would misjudge. That reply commits
+/// an entry if `does_commit_advance`, and otherwise puts an entry from an earlier term on a majority. Returns `None` if
+/// no such reply comes.
+fn try_order(
+    mut draft: Draft,
+    leader: NodeId,
+    does_commit_advance: bool,
+    rng: &mut SeededRng,
+) -> Option<Draft> {
+    let first_own = draft.server(leader).log().last_index().next();
+    let mut writes = 0;
+    loop {
+        let servers = draft.view().nodes().map(|node| node.id());
+        let waiting = servers.filter(|it| draft.next_message(leader, *it).is_some());
+        let follower = pick(rng, waiting)?;
+        draft.deliver(leader, follower);
+        // Writes that come at different moments make the values of matchIndex differ.
+        if writes < WRITES_MAX && rng.percent(WRITE_PERCENT) {
+            writes += 1;
+            draft.act(format!("submit {leader} x={writes}"));
+        }
+        if let Some(acknowledged) = draft.acknowledged(follower, leader)
+            && acknowledged > draft.server(leader).match_index(follower)
+        {
+            let reply = Reply { draft: draft.clone(), leader, follower, acknowledged };
+            let wrong = if does_commit_advance {
+                reply.forgetting_own_copy()
+            } else {
+                reply.counting_old_entries()
+            };
+            if let Some(wrong) = wrong {
+                // A leader without an entry from its own term would give the answer away.
+                return (writes > 0).then(|| reply.write(first_own, wrong, rng));
+            }
+        }
+        draft.deliver(follower, leader);
+    }
+}
+
+impl Reply {
+    fn commit_index_after(&self, mut draft: Draft) -> Index {
+        draft.deliver(self.follower, self.leader);
+        draft.server(self.leader).commit_index()
+    }
+
+    fn followers(&self) -> impl Iterator<Item = NodeId> {
+        self.draft.view().nodes().map(|node| node.id()).filter(|it| *it != self.leader)
+    }
+
+    /// How many followers the leader knows to have an entry, once the reply has arrived.
+    fn follower_copies(&self, index: Index) -> usize {
+        let leader = self.draft.server(self.leader);
+        let match_index =
+            |it| if it == self.follower { self.acknowledged } else { leader.match_index(it) };
+        self.followers().filter(|it| match_index(*it) >= index).count()
+    }
+
+    /// The highest index that this many followers have, once the reply has arrived.
+    fn highest_on(&self, followers: usize) -> Index {
+        let last = self.draft.server(self.leader).log().last_index();
+        let mut indexes = (0..=last.0).rev().map(Index);
+        indexes.find(|it| self.follower_copies(*it) >= followers).unwrap_or_default()
+    }
+
+    fn majority(&self) -> usize {
+        self.draft.server(self.leader).quorum().expect("the leader is up")
+    }
+
+    /// The commit index without `commit-own-term-only`, if that differs from the right one.
+    fn counting_old_entries(&self) -> Option<WrongChoice> {
+        let wrong = self.commit_index_after(self.draft.without(RuleName::CommitOwnTermOnly));
+        let term = self.draft.server(self.leader).log().term_at(wrong)?;
+        (wrong != self.commit_index_after(self.draft.clone())).then(|| WrongChoice {
+            text: choice(wrong),
+            reply: format!(
+                "That commits an old entry by counting its copies. #{wrong} is from term {term}, but {} leads term {}",
+                self.leader,
+                self.draft.term(self.leader)
+            ),
+            lesson: "lessons/figure-8",
+        })
+    }
+
+    /// The commit index if the followers alone had to form the majority, if the reply would then commit nothing
+    /// although it does. Without this mistake, the lower choice would always be right.
+    fn forgetting_own_copy(&self) -> Option<WrongChoice> {
+        let old = self.draft.server(self.leader).commit_index();
+        let right = self.commit_index_after(self.draft.clone());
+        let on_followers = self.highest_on(self.majority());
+        let term = self.draft.server(self.leader).log().term_at(on_followers)?;
+        let would_commit = on_followers > old && term == self.draft.term(self.leader);
+        (right > old && !would_commit).then(|| WrongChoice {
+            text: choice(old),
+            reply: format!(
+                "That forgets the leader's own copy. With {}, a majority has #{right}",
+                self.leader
+            ),
+            lesson: "lessons/when-is-a-write-done",
+        })
+    }
+
+    /// Writes the question and its answer. `first_own` is the index of the leader's first entry from its own term.
+    fn write(&self, first_own: Index, wrong: WrongChoice, rng: &mut SeededRng) -> Draft {
+        let Self { leader, follower, acknowledged, .. } = *self;
+        let server = self.draft.server(leader);
+        let term = self.draft.term(leader);
+        let old = server.commit_index();
+        let right = self.commit_index_after(self.draft.clone());
+        let mut draft = self.draft.clone();
+        draft.note(&format!(
+            "Question 4 starts again from the first logs. {leader} wins term {term}. [{leader} appends {}], and has \
+             exchanged some messages with its followers.",
+            entries(first_own, server.log().last_index())
+        ));
+        let values = self.followers().map(|it| format!("{} for {it}", server.match_index(it)));
+        let question = format!(
+            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. Now a reply raises that \
+             of {follower} to {acknowledged}. What is {leader}'s commitIndex afterwards?",
+            join_with("and", values)
+        );
+        draft.ask(&question, &choice(right), [wrong], rng);
+
+        draft.deliver(follower, leader);
+        let on_majority = self.highest_on(self.majority() - 1);
+        let fact = format!(
+            "{leader} knows that [{leader}'s #{on_majority}] is on {} of {} servers",
+            self.follower_copies(on_majority) + 1,
+            draft.view().node_count()
+        );
+        let answer = if right > old {
+            format!("{fact}. It is from {leader}'s own term, so commitIndex rises to {right}.")
+        } else {
+            format!("{fact}. But it is from an earlier term, so commitIndex stays {right}.")
+        };
+        draft.answer(&answer, &format!("{leader} match.{follower}={acknowledged} commit={right}"));
+        draft
+    }
+}
+
+fn choice(commit_index: Index) -> String {
+    format!("commitIndex {commit_index}")
+}

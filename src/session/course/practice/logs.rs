@@ -1,0 +1,42 @@
+//! Draws logs that can occur, by playing random terms on a [`LogTree`].
+
+use super::draft::pick;
+use crate::raft::ids::{Index, Term};
+use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::{LogTree, Round};
+use std::ops::RangeInclusive;
+
+const ENTRIES_MAX: u64 = 8;
+/// The number of terms that have passed. The questions begin one more, which still has a single digit.
+const TERMS: RangeInclusive<u64> = 3..=7;
+const APPENDED_MAX: u64 = 3;
+/// How often a leader reaches a follower.
+const REACHED_PERCENT: u64 = 40;
+
+/// Returns logs, none of them empty, and the term that all servers have reached.
+pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> (LogTree, Term) {
+    let mut tree = LogTree::empty(servers);
+    let last_term = rng.range(TERMS);
+    for term in (1..=last_term).map(Term) {
+        play_term(&mut tree, term, rng);
+    }
+    (tree, Term(last_term))
+}
+
+/// Lets a server that can win append some entries, and give some followers a prefix of its log.
+fn play_term(tree: &mut LogTree, term: Term, rng: &mut SeededRng) {
+    let is_first = term == Term(1);
+    let leader = pick(rng, tree.winners().iter()).expect("the most up-to-date log can win");
+    let room = ENTRIES_MAX - tree.log(leader).index.0;
+    let appended = rng.range(u64::from(is_first)..=APPENDED_MAX.min(room));
+    let log = tree.append(leader, term, appended);
+    let mut copies = Vec::new();
+    for follower in tree.servers() {
+        let shared = tree.common_prefix(tree.log(follower), log);
+        if shared != log && (is_first || rng.percent(REACHED_PERCENT)) {
+            let last_copied = Index(rng.range(shared.index.next().0..=log.index.0));
+            copies.push((follower, tree.entry_at(log, last_copied)));
+        }
+    }
+    tree.apply(&Round { term, leader, appended: 0, copies });
+}

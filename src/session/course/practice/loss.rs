@@ -1,0 +1,103 @@
+//! The fifth question: can an entry that is on a majority still be lost?
+
+use super::draft::{Draft, WrongChoice, pick, term_list};
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::{LogEnd, LogTree, joined};
+
+const CAN_BE_LOST: &str = "Yes: a later leader may lack it";
+const IS_SAFE: &str = "No: every later leader has it";
+
+/// An entry that a majority has, but not every server.
+struct Case {
+    entry: LogEnd,
+    holders: NodeSet,
+    /// The server with the most up-to-date log that lacks the entry.
+    rival: NodeId,
+}
+
+/// The entries that one election can lose, or else the safe ones. Entries whose fate takes several elections to
+/// explain are left out, because the reason would not fit on a page.
+fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
+    let safe_prefix = tree.safe_prefix();
+    let servers: NodeSet = tree.servers().collect();
+    let mut entries = Vec::new();
+    for log in tree.servers().map(|server| tree.log(server)) {
+        entries.extend((1..=log.index.0).map(|index| tree.entry_at(log, Index(index))));
+    }
+    entries.sort_unstable();
+    entries.dedup();
+    entries.into_iter().filter_map(move |entry| {
+        let holders = tree.servers_where(|log| tree.has(log, entry));
+        let others = servers.difference(holders);
+        let rival = others.iter().max_by_key(|server| tree.log(*server))?;
+        let has_wanted_fate = if is_lost {
+            tree.winners_without(entry).contains(rival)
+        } else {
+            tree.has(safe_prefix, entry) && tree.log(rival) < entry
+        };
+        (holders.len() > others.len() && has_wanted_fate).then_some(Case { entry, holders, rival })
+    })
+}
+
+/// Whether these logs have an entry to ask about.
+pub(super) fn suits(tree: &LogTree, is_lost: bool) -> bool {
+    cases(tree, is_lost).next().is_some()
+}
+
+/// Asks about an entry that can be lost if `is_lost`, and otherwise about a safe one. Returns `None` if there is none.
+pub(super) fn question(
+    start: &Draft,
+    tree: &LogTree,
+    is_lost: bool,
+    rng: &mut SeededRng,
+) -> Option<Draft> {
+    let Case { entry: LogEnd { index, term }, holders, rival } = pick(rng, cases(tree, is_lost))?;
+    let LogEnd { index: rival_index, term: rival_term } = tree.log(rival);
+    let question = format!(
+        "Back at the first logs, no server leads, and any of them may start an election. [{} have #{index}] from term \
+         {term}. Can this entry still be lost?",
+        joined(holders)
+    );
+    let mut draft = start.clone();
+    if is_lost {
+        let wrong = WrongChoice {
+            text: IS_SAFE.to_owned(),
+            reply: format!(
+                "That takes an entry on a majority to be safe. But {rival} lacked it, and could win with its \
+                 #{rival_index} from term {rival_term}"
+            ),
+            lesson: "lessons/figure-8",
+        };
+        draft.ask(&question, CAN_BE_LOST, [wrong], rng);
+        let mut draft = draft.after_election(rival);
+        draft.act("flush".to_owned());
+        let answer = format!(
+            "Yes. [{rival}] won without it, because its last term, {rival_term}, is higher than {term}. Then its \
+             entries replaced the conflicting ones, and no server has the entry any more."
+        );
+        let logs = tree.servers().map(|it| format!("{it} log=[{}]", term_list(&draft.log(it))));
+        let condition = format!("leader {rival} and {}", logs.collect::<Vec<_>>().join(" and "));
+        draft.answer(&answer, &condition);
+        return Some(draft);
+    }
+    // Without this mistake, the answer would always be yes.
+    let wrong = WrongChoice {
+        text: CAN_BE_LOST.to_owned(),
+        reply: format!(
+            "That waits for a copy on every server. But the best log without it ends at #{rival_index} from term \
+             {rival_term}, and cannot win"
+        ),
+        lesson: "lessons/who-may-win",
+    };
+    draft.ask(&question, IS_SAFE, [wrong], rng);
+    let mut draft = draft.after_election(rival);
+    let answer = format!(
+        "No. A majority has it, and every log without it is less up-to-date than that entry. So [{}] refuse such a \
+         candidate, as they refused {rival}.",
+        joined(holders)
+    );
+    let votes = draft.server(rival).votes().listed();
+    draft.answer(&answer, &format!("no leader and {rival} role=candidate votes={{{votes}}}"));
+    Some(draft)
+}

@@ -1,0 +1,161 @@
+//! Generates practice problems. A problem is an ordinary play that asks five exam questions about one set of logs.
+//!
+//! Its number seeds every choice, so a number gives the same text on every machine. [`logs`] draws logs that can occur,
+//! and [`votes`], [`append`], [`repair`], [`commit`] and [`loss`] each write one question about them. They write into a
+//! [`Draft`], which runs each statement on a cluster, so an answer describes what the play then shows.
+//!
+//! Few logs suit every question, and most would have the same answers. So a [`Plan`] first decides what the questions
+//! should show, and logs are drawn until they allow it.
+
+mod append;
+mod commit;
+mod draft;
+mod logs;
+mod loss;
+mod plan;
+mod repair;
+mod votes;
+
+use crate::raft::ids::Term;
+use crate::raft::rng::{Purpose, SeededRng};
+use crate::raft::text::{in_quotes, visible};
+use crate::session::simulation::OpenPlay;
+use crate::sim::explain::logs::{LogTree, PRESET_SETTINGS, header};
+use crate::sim::play::names::is_number;
+use crate::sim::play::parse_play;
+use draft::{Draft, term_list};
+use plan::{Cast, Plan};
+use std::fmt;
+
+/// The word with which the name of every problem begins.
+pub const PRACTICE: &str = "practice";
+
+/// The highest number. It has room for a student's registration number.
+const NUMBER_MAX: u64 = 999_999_999_999;
+/// The highest number that is picked at random, so that it is easy to pass on.
+const RANDOM_NUMBER_MAX: u64 = 9_999;
+/// How many sets of logs are tried before a plan is given up. A few plans are impossible, or nearly so.
+const LOGS_PER_PLAN_MAX: usize = 2_000;
+const TITLE_PREFIX: &str = "Practice ";
+
+/// The assumptions of all questions. A worksheet prints them too.
+const ABOUT: &str = "Five exam questions about one set of logs. An entry is written as its term. The servers follow \
+    Figure 2 of the Raft paper: a new leader appends no no-op, and lowers nextIndex by one after each rejection. No \
+    server ever loses its disk.";
+/// The mark at the first logs, from which each question starts.
+const FIRST_LOGS: &str = "first-logs";
+
+/// A practice problem. It is displayed as its name, such as `practice 41`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Problem {
+    number: u64,
+}
+
+impl Problem {
+    /// Reads a name such as `practice 41` or `practice-41`. For `practice` alone, `entropy` picks the problem.
+    /// Returns `None` if `name` does not ask for a problem. The error is a message for the user.
+    pub(crate) fn named(name: &str, entropy: u64) -> Option<Result<Self, String>> {
+        let name = name.trim().to_lowercase();
+        let rest = name.strip_prefix(PRACTICE).or_else(|| name.strip_prefix("practise"))?;
+        let argument =
+            rest.trim_start_matches(|it: char| it.is_whitespace() || "-_/#".contains(it));
+        if rest.is_empty() {
+            return Some(Ok(Self::random(entropy)));
+        }
+        // Any other name, such as `practice-notes` or `practice 41.play`, is that of a file.
+        let has_space = rest.starts_with(char::is_whitespace);
+        if !is_number(argument) && (!has_space || argument.contains(['.', '/'])) {
+            return None;
+        }
+        let is_negative = has_space && rest.trim_start().starts_with('-');
+        Some(match argument.parse() {
+            Ok(number) if number <= NUMBER_MAX && !is_negative => Ok(Self { number }),
+            _ => Err(format!(
+                "there is no practice problem `{}`; type a whole number of up to {} digits, or none for a random problem",
+                visible(rest.trim()),
+                NUMBER_MAX.ilog10() + 1
+            )),
+        })
+    }
+
+    /// The problem with this name, which must have a number.
+    pub fn with_name(name: &str) -> Option<Self> {
+        let has_number = name.ends_with(|last: char| last.is_ascii_digit());
+        Self::named(name, 0).filter(|_| has_number)?.ok()
+    }
+
+    pub(crate) fn random(entropy: u64) -> Self {
+        Self { number: rng(entropy).range(1..=RANDOM_NUMBER_MAX) }
+    }
+
+    /// The problem that a play with this title is a copy of, perhaps from another release.
+    pub fn with_title(title: &str) -> Option<Self> {
+        let (number, _) = title.strip_prefix(TITLE_PREFIX)?.split_once(" (Granary ")?;
+        Some(Self { number: number.parse().ok()? })
+    }
+
+    pub(crate) fn next(self) -> Self {
+        Self { number: self.number % NUMBER_MAX + 1 }
+    }
+
+    /// Generates the text of the problem's play.
+    pub fn text(self) -> String {
+        let mut rng = rng(self.number);
+        let (mut lines, questions) = loop {
+            if let Some(problem) = self.try_plan(&Plan::draw(&mut rng), &mut rng) {
+                break problem;
+            }
+        };
+        lines.push(format!("mark {FIRST_LOGS}"));
+        for (index, question) in questions.into_iter().enumerate() {
+            lines.push(String::new());
+            if index > 0 {
+                lines.push(format!("back {FIRST_LOGS}"));
+            }
+            lines.extend(question.into_lines());
+        }
+        let farewell = format!("That was the last question. The next problem is {}.", self.next());
+        lines.extend([String::new(), format!("note {}", in_quotes(&farewell))]);
+        lines.join("\n") + "\n"
+    }
+
+    /// Generates the problem's play, ready to open.
+    pub(crate) fn open(self) -> OpenPlay {
+        let play = parse_play(&self.text()).expect("a generated play is well formed");
+        OpenPlay::named(&self.to_string(), play)
+    }
+
+    /// Returns the header and the questions, or `None` if no logs were found that suit the plan.
+    fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, [Draft; 5])> {
+        (0..LOGS_PER_PLAN_MAX).find_map(|_| {
+            let (tree, term) = logs::draw(plan.servers, rng);
+            let cast = Cast::draw(&tree, plan, rng)?;
+            let header = self.header(&tree, term);
+            let questions = plan.write_questions(&tree, &cast, &Draft::new(&header), rng)?;
+            Some((header, questions))
+        })
+    }
+
+    /// The header of a play in which all servers are followers in `term`, with these logs.
+    fn header(self, tree: &LogTree, term: Term) -> Vec<String> {
+        let release = env!("CARGO_PKG_VERSION");
+        let title = format!("{TITLE_PREFIX}{} (Granary {release})", self.number);
+        let mut lines = header(&title, tree.servers().count(), &PRESET_SETTINGS);
+        lines.insert(1, format!("about {}", in_quotes(ABOUT)));
+        for server in tree.servers() {
+            let log = term_list(&tree.terms(tree.log(server)));
+            lines.push(format!("preset {server} term={term} log=[{log}]"));
+        }
+        lines
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{PRACTICE} {}", self.number)
+    }
+}
+
+fn rng(seed: u64) -> SeededRng {
+    SeededRng::new(seed, Purpose::Faults, 0, 0)
+}

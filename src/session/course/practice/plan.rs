@@ -1,0 +1,92 @@
+//! Decides what the questions of a problem should show, and which servers they are about.
+
+use super::draft::{Draft, Replication, pick, shuffle};
+use super::{append, commit, loss, repair, votes};
+use crate::raft::ids::NodeId;
+use crate::raft::node::RuleName;
+use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::LogTree;
+
+/// What the questions should show. The parts are mixed so that no answer is the usual one.
+pub(super) struct Plan {
+    pub(super) servers: usize,
+    /// A rule that decides the question about votes.
+    vote_rule: RuleName,
+    /// A rule that decides the question about an `AppendEntries`.
+    append_rule: RuleName,
+    does_commit_advance: bool,
+    is_entry_lost: bool,
+}
+
+/// The servers that the questions are about.
+///
+/// A worksheet shows all questions at once. So the candidate does not lead in a later question, and the two repairs have
+/// different followers: otherwise, one question would give away the answer to another.
+pub(super) struct Cast {
+    candidate: NodeId,
+    append: Replication,
+    repair: Replication,
+    committing_leader: NodeId,
+}
+
+impl Plan {
+    pub(super) fn draw(rng: &mut SeededRng) -> Self {
+        let servers = if rng.percent(70) { 5 } else { 3 };
+        // If two of three logs were equal, there would be too few repairs to ask about.
+        let has_equal_logs = servers == 5 && rng.percent(40);
+        Self {
+            servers,
+            vote_rule: if has_equal_logs {
+                RuleName::EqualLogsSuffice
+            } else {
+                RuleName::LastTermFirst
+            },
+            append_rule: pick(rng, append::RULES).expect("there are rules"),
+            does_commit_advance: rng.percent(50),
+            is_entry_lost: rng.percent(50),
+        }
+    }
+
+    /// Writes the five questions, each from `start`. Returns `None` if the logs do not suit one of them.
+    pub(super) fn write_questions(
+        &self,
+        tree: &LogTree,
+        cast: &Cast,
+        start: &Draft,
+        rng: &mut SeededRng,
+    ) -> Option<[Draft; 5]> {
+        Some([
+            votes::question(start, cast.candidate, self.vote_rule, rng)?,
+            append::question(start, cast.append, self.append_rule, rng)?,
+            repair::question(start, cast.repair, rng)?,
+            commit::question(start, cast.committing_leader, self.does_commit_advance, rng)?,
+            loss::question(start, tree, self.is_entry_lost, rng)?,
+        ])
+    }
+}
+
+impl Cast {
+    /// Chooses servers whose logs are likely to suit the plan, or returns `None` if there are none. Most logs fail here,
+    /// which is much quicker than running a cluster.
+    pub(super) fn draw(tree: &LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
+        let candidates = tree.servers().filter(|it| votes::suits(tree, *it, plan.vote_rule));
+        let candidate = pick(rng, candidates)?;
+        let leaders: Vec<_> = tree.winners().iter().filter(|it| *it != candidate).collect();
+        let mut links = Vec::new();
+        for &leader in &leaders {
+            let followers = tree.servers().filter(|it| *it != leader);
+            links.extend(followers.map(|follower| Replication { leader, follower }));
+        }
+        shuffle(rng, &mut links);
+        let append = *links.iter().find(|link| append::suits(tree, **link, plan.append_rule))?;
+        links.retain(|link| link.follower != append.follower);
+        let repair = *links.iter().find(|link| repair::suits(tree, **link))?;
+        let committing_leader = pick(rng, leaders)?;
+        loss::suits(tree, plan.is_entry_lost).then_some(Self {
+            candidate,
+            append,
+            repair,
+            committing_leader,
+        })
+    }
+}

@@ -1,0 +1,113 @@
+//! The third question: how often does a follower reject a new leader, and what does it delete?
+
+use super::draft::{Draft, Replication, WrongChoice, last_shared, term_list};
+use crate::raft::ids::Index;
+use crate::raft::node::event::words::{count, entries};
+use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::LogTree;
+
+/// How a repair went.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Outcome {
+    rejections: u64,
+    /// The first and the last index that the follower deleted.
+    deleted: Option<(Index, Index)>,
+}
+
+impl Outcome {
+    /// Runs the repair in `draft`, until the follower accepts. That message brings all entries that it lacks.
+    fn of(draft: &mut Draft, Replication { leader, follower }: Replication) -> Self {
+        let old_log = draft.log(follower);
+        let old_last = draft.server(follower).log().last_index();
+        let mut rejections = 0;
+        draft.deliver(leader, follower);
+        while draft.acknowledged(follower, leader).is_none() {
+            rejections += 1;
+            draft.deliver(follower, leader);
+            draft.deliver(leader, follower);
+        }
+        let kept = last_shared(&old_log, &draft.log(follower));
+        Self { rejections, deleted: (kept < old_last).then(|| (kept.next(), old_last)) }
+    }
+
+    fn choice(self) -> String {
+        let deleted = self.deleted.map_or("none".to_owned(), |(first, last)| entries(first, last));
+        format!("Rejects {}; deletes {deleted}", self.rejections)
+    }
+}
+
+/// Whether the follower has entries that the leader lacks, which [`question`] needs.
+pub(super) fn suits(tree: &LogTree, link: Replication) -> bool {
+    !tree.has(tree.log(link.leader), tree.log(link.follower))
+}
+
+/// Returns `None` unless a wrong belief changes the answer.
+pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) -> Option<Draft> {
+    let Replication { leader, follower } = link;
+    let shared = last_shared(&start.log(leader), &start.log(follower));
+    let [leader_last, follower_last] =
+        [leader, follower].map(|it| start.server(it).log().last_index());
+    let mut draft = start.after_election(leader);
+    let right = Outcome::of(&mut draft.clone(), link);
+
+    let mut wrong = Vec::new();
+    let one_per_entry = Outcome {
+        rejections: follower_last.above(shared),
+        deleted: Some((shared.next(), follower_last)),
+    };
+    if one_per_entry != right {
+        let search = if leader_last == shared {
+            format!("{follower} has {leader}'s last entry, #{shared}, and accepts at once")
+        } else {
+            format!("{leader} goes back from its own #{leader_last} to #{shared}")
+        };
+        wrong.push(WrongChoice {
+            text: one_per_entry.choice(),
+            reply: format!("That counts a rejection per extra entry. But {search}"),
+            lesson: "lessons/log-conflict-repair",
+        });
+    }
+    if follower_last > leader_last && right.deleted.is_some() {
+        wrong.push(WrongChoice {
+            text: Outcome { deleted: None, ..right }.choice(),
+            reply: format!(
+                "That keeps the longer log. But {follower}'s #{} conflicts with the leader's, and must go",
+                shared.next()
+            ),
+            lesson: "lessons/figure-7",
+        });
+    }
+    if wrong.is_empty() {
+        return None;
+    }
+
+    let term = draft.term(leader);
+    draft.note(&format!(
+        "Question 3 starts again from the first logs. [{leader}] wins term {term}."
+    ));
+    let question = format!(
+        "[{leader}] has just won term {term}, and no client writes. How many of its AppendEntries, counting \
+         heartbeats, does [{follower}] reject? Which entries has {follower} deleted once it accepts one?"
+    );
+    draft.ask(&question, &right.choice(), wrong, rng);
+    Outcome::of(&mut draft, link);
+    let answer = match right.deleted {
+        Some((first, last)) => format!(
+            "[{follower}] rejected {}, until prevLogIndex was {shared}, where the logs agreed. Then it deleted {}.",
+            count(right.rejections, "message", "messages"),
+            entries(first, last)
+        ),
+        None => format!(
+            "{follower} accepted the first heartbeat, because it has {leader}'s #{shared}. [{follower} keeps {}] until \
+             a conflicting entry arrives.",
+            entries(shared.next(), follower_last)
+        ),
+    };
+    let condition = format!(
+        "rejected {leader}->{follower} = {} and {follower} log=[{}]",
+        right.rejections,
+        term_list(&draft.log(follower))
+    );
+    draft.answer(&answer, &condition);
+    Some(draft)
+}

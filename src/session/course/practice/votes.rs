@@ -1,0 +1,113 @@
+//! The first question: which servers vote for a candidate, and does it win?
+
+use super::draft::{Draft, WrongChoice};
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::{Role, RuleName};
+use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::{LogTree, joined};
+
+/// The rules that a student may forget.
+const RULES: [RuleName; 2] = [RuleName::LastTermFirst, RuleName::EqualLogsSuffice];
+
+/// The result of an election.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Outcome {
+    /// The other servers that voted for the candidate.
+    voters: NodeSet,
+    wins: bool,
+}
+
+impl Outcome {
+    /// Finishes the election in `draft`.
+    fn of(draft: &mut Draft, candidate: NodeId) -> Self {
+        draft.count_votes(candidate);
+        let others = draft.view().nodes().filter(|node| node.id() != candidate);
+        let voters = others.filter(|node| node.hard_state().vote == Some(candidate));
+        Self {
+            voters: voters.map(|node| node.id()).collect(),
+            wins: draft.server(candidate).role() == Some(Role::Leader),
+        }
+    }
+
+    fn choice(self) -> String {
+        let voters = if self.voters.is_empty() { "None".to_owned() } else { joined(self.voters) };
+        format!("{voters}; it {}", if self.wins { "wins" } else { "loses" })
+    }
+}
+
+/// Whether some server's log is likely to make `rule` matter for this candidate.
+pub(super) fn suits(tree: &LogTree, candidate: NodeId, rule: RuleName) -> bool {
+    let own = tree.log(candidate);
+    let mut others = tree.servers().filter(|it| *it != candidate).map(|it| tree.log(it));
+    if rule == RuleName::LastTermFirst {
+        others.any(|log| (own >= log) != (own.index >= log.index))
+    } else {
+        others.any(|log| log == own)
+    }
+}
+
+/// Returns `None` unless `deciding_rule` changes who votes for this candidate.
+pub(super) fn question(
+    start: &Draft,
+    candidate: NodeId,
+    deciding_rule: RuleName,
+    rng: &mut SeededRng,
+) -> Option<Draft> {
+    let mut draft = start.clone();
+    draft.act(format!("elect {candidate}"));
+    let right = Outcome::of(&mut draft.clone(), candidate);
+    wrong_choice(&draft, candidate, right, deciding_rule)?;
+    let wrong = RULES.map(|rule| wrong_choice(&draft, candidate, right, rule));
+    let term = draft.term(candidate);
+    let question = format!(
+        "[{candidate}] starts an election for term {term}, and no message is lost. Which other servers vote for it, \
+         and does it win?"
+    );
+    draft.ask(&question, &right.choice(), wrong.into_iter().flatten(), rng);
+
+    draft.count_votes(candidate);
+    let votes = draft.server(candidate).votes();
+    let all: NodeSet = draft.view().nodes().map(|node| node.id()).collect();
+    let refusers = all.difference(votes);
+    let refusals = match refusers.len() {
+        0 => format!("No log is more up-to-date than {candidate}'s."),
+        1 => format!("Only [{}] has a more up-to-date log, and refuses.", joined(refusers)),
+        _ => format!("[{}] have more up-to-date logs, and refuse.", joined(refusers)),
+    };
+    let (result, role) = if right.wins { ("wins", "leader") } else { ("loses", "candidate") };
+    draft.answer(
+        &format!(
+            "{refusals} So {candidate} {result}, with {} of {} votes, counting its own.",
+            votes.len(),
+            all.len()
+        ),
+        &format!("{candidate} role={role} votes={{{}}}", votes.listed()),
+    );
+    Some(draft)
+}
+
+/// The outcome without a rule, if that differs from the right one.
+fn wrong_choice(
+    draft: &Draft,
+    candidate: NodeId,
+    right: Outcome,
+    rule: RuleName,
+) -> Option<WrongChoice> {
+    let wrong = Outcome::of(&mut draft.without(rule), candidate);
+    let agreeing = right.voters.intersection(wrong.voters);
+    let voter = right.voters.union(wrong.voters).difference(agreeing).iter().next()?;
+    let [its, theirs] = [voter, candidate].map(|server| draft.server(server).log().last());
+    let reply = if rule == RuleName::LastTermFirst {
+        format!(
+            "That compares only lengths, but the last term counts first: {voter}'s #{} has term {}, and {candidate}'s #{} \
+             has term {}",
+            its.index, its.term, theirs.index, theirs.term
+        )
+    } else {
+        format!(
+            "That demands a better log, but an equal one is enough: {voter} and {candidate} both end with #{} from term {}",
+            its.index, its.term
+        )
+    };
+    Some(WrongChoice { text: wrong.choice(), reply, lesson: "lessons/who-may-win" })
+}

@@ -1,0 +1,112 @@
+//! Practice problems as a whole: they pass, they differ, they never change, and guessing does not pay.
+//! `spec::practice` checks their answers.
+
+use crate::support::effort::is_long;
+use crate::support::practice::{problem_text, problems, questions};
+use granary::cluster::Setup;
+use granary::play::{Instruction, LogLiteral, Question};
+use granary::session::{BUDGET, NoObserver, Verdict, run_play};
+use std::collections::BTreeSet;
+
+#[test]
+fn every_problem_passes_and_starts_from_logs_that_can_occur() {
+    let textbook = Setup::textbook();
+    for (number, play) in problems() {
+        assert_eq!(run_play(play, BUDGET, &mut NoObserver).1, Verdict::Held, "{number}");
+        assert_eq!(play.preset_warning(), None, "{number}");
+        assert_eq!((play.setup.node, play.setup.rules), (textbook.node, textbook.rules));
+        assert!([3, 5].contains(&play.setup.nodes), "{number}");
+        assert!(play.setup.presets.iter().all(|preset| preset.log.last_index().0 <= 8), "{number}");
+    }
+}
+
+#[test]
+fn every_problem_has_five_questions_and_proves_each_answer() {
+    for (number, play) in problems() {
+        assert_eq!(questions(play).len(), 5, "{number}");
+        let is_proof = |pair: &&[granary::play::Statement]| {
+            matches!(
+                (&pair[0].what, &pair[1].what),
+                (Instruction::Answer(_), Instruction::Expect(_))
+            )
+        };
+        assert_eq!(play.statements.windows(2).filter(is_proof).count(), 5, "{number}");
+        let last_page = play.statements.last().and_then(|statement| statement.what.words());
+        let next = format!("practice {}.", number + 1);
+        assert!(last_page.is_some_and(|text| text.ends_with(&next)), "{number}");
+    }
+}
+
+#[test]
+fn nine_problems_in_ten_have_different_logs_even_if_the_servers_are_renamed() {
+    let mut different = BTreeSet::new();
+    for (_, play) in problems() {
+        let logs = play.setup.presets.iter().map(|preset| LogLiteral::of(&preset.log).folded());
+        let mut logs: Vec<_> = logs.collect();
+        logs.sort();
+        different.insert(logs);
+    }
+    println!("{} of {} problems have different logs", different.len(), problems().len());
+    assert!(different.len() * 10 >= problems().len() * 9);
+}
+
+/// The score of a student who picks one of the choices with the highest rank, in percent.
+fn score(questions: &[&Question], rank: impl Fn(usize, &str) -> i32) -> f64 {
+    let mut total = 0.0;
+    let mut count = 0.0;
+    for question in questions {
+        let choices = question.choices.iter().enumerate();
+        let ranks: Vec<_> = choices.map(|(index, choice)| rank(index, &choice.text)).collect();
+        let best = ranks.iter().max().copied();
+        let tied: f64 = ranks.iter().filter(|rank| Some(**rank) == best).map(|_| 1.0).sum();
+        if Some(ranks[question.right]) == best {
+            total += 1.0 / tied;
+        }
+        count += 1.0;
+    }
+    100.0 * total / count
+}
+
+#[test]
+fn neither_the_position_nor_the_length_of_a_choice_gives_the_answer_away() {
+    let length = |text: &str| i32::try_from(text.len()).expect("a choice is short");
+    let strategies: [(&str, &dyn Fn(usize, &str) -> i32); 6] = [
+        ("A", &|index, _| (index == 0).into()),
+        ("B", &|index, _| (index == 1).into()),
+        ("C", &|index, _| (index == 2).into()),
+        ("last", &|index, _| index.try_into().expect("there are few choices")),
+        ("longest", &|_, text| length(text)),
+        ("shortest", &|_, text| -length(text)),
+    ];
+    let of_kind = |kind: usize| problems().iter().map(move |(_, play)| &**questions(play)[kind]);
+    let mut groups =
+        vec![("all questions".to_owned(), (0..5).flat_map(of_kind).collect::<Vec<_>>())];
+    // The short form has too few questions of each kind to tell a bias from chance.
+    if is_long() {
+        groups
+            .extend((0..5).map(|kind| (format!("question {}", kind + 1), of_kind(kind).collect())));
+    }
+    let mut biases = Vec::new();
+    for (group, questions) in groups {
+        let chance = score(&questions, |_, _| 0);
+        for (strategy, rank) in strategies {
+            let advantage = score(&questions, rank) - chance;
+            println!("{group}, {strategy}: {advantage:+.1} points above {chance:.1}");
+            if advantage > 10.0 {
+                biases.push(format!("{group}, {strategy}: {advantage:+.1}"));
+            }
+        }
+    }
+    assert!(biases.is_empty(), "{biases:#?}");
+}
+
+/// A teacher assigns a problem by its number. The checksum may change only with the version.
+#[test]
+fn a_number_gives_the_same_problem_on_every_machine() {
+    let numbers = (0..20).chain([41, 4_294_967_296, 999_999_999_999]);
+    let texts: String = numbers.map(problem_text).collect();
+    assert!(
+        texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
+    );
+    assert_eq!(crc32fast::hash(texts.as_bytes()), 0);
+}
