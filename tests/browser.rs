@@ -206,6 +206,16 @@ fn a_page_that_prefers_reduced_motion_is_drawn_only_at_ticks() {
 }
 
 #[test]
+fn an_address_can_name_a_practice_problem_or_a_lesson_by_its_number() {
+    for address in ["practice 58", "practice-58"] {
+        Tab::open(address).sees("Practice 58 (Granary ");
+    }
+    Tab::open("practice").sees("Five exam questions");
+    Tab::open("lesson 6").sees("6 Crashes");
+    Tab::open("").press(&[":", "open practice-3", "\r"]).sees("Practice 3 (Granary ");
+}
+
+#[test]
 fn an_invalid_address_shows_an_error() {
     Tab::open("figure-88").sees("there is no play `figure-88`; did you mean `figure-8`?");
     Tab::open("do=elct s1").sees("link:1:1:").sees("did you mean `elect`?");

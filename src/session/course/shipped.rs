@@ -169,6 +169,12 @@ pub(crate) fn lesson_number(name: &str) -> Option<usize> {
     LESSONS.iter().position(|lesson| lesson.name == name).map(|index| index + 1)
 }
 
+/// The number of the challenge of this name, from 1.
+#[cfg(feature = "tui")]
+pub(crate) fn challenge_number(name: &str) -> Option<usize> {
+    CHALLENGES.iter().position(|challenge| challenge.name == name).map(|index| index + 1)
+}
+
 impl ShippedPlay {
     /// Parses the play. Returns `None` only if the caller built this `ShippedPlay` from invalid text.
     pub fn play(&self) -> Option<Play> {

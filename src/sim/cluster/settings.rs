@@ -3,9 +3,11 @@
 //! The bounds are checked in [`super::bounds`]; the syntax is in `crate::sim::play`.
 
 use super::event::Setting;
+use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
-use crate::raft::log::{HardState, RaftLog};
+use crate::raft::log::wire::decode_command;
+use crate::raft::log::{Entry, HardState, RaftLog};
 use crate::raft::node::settings::{Backtrack, NodeSettings};
 use crate::raft::node::{Role, Rules};
 use crate::raft::storage::DiskFlaw;
@@ -64,6 +66,20 @@ impl Setup {
         let NodeSettings { noop, backtrack, prevote, checkquorum, .. } = self.node;
         !(self.rules.is_pipelining() || noop || prevote || checkquorum)
             && backtrack == Backtrack::One
+    }
+
+    /// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
+    /// generated.
+    #[doc(hidden)]
+    pub fn has_placeholder_command(&self, entry: Entry<'_>) -> bool {
+        if self.presets.is_empty() {
+            return false;
+        }
+        let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
+            return false;
+        };
+        key == format!("k{}", entry.index).as_bytes()
+            && value == format!("t{}", entry.term).as_bytes()
     }
 
     /// The servers that lead from the start, without those to which the presets do not give the votes of a majority.

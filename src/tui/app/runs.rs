@@ -1,5 +1,6 @@
 //! The stack of runs. Opening a play or a new cluster sets the current run aside, and the user can return to it.
 
+use crate::session::course::practice::Problem;
 use crate::session::course::shipped::numbered_lesson;
 use crate::session::{ShippedPlay, Simulation, shipped_play};
 use crate::tui::features::prompt::{new_cluster, plan};
@@ -22,6 +23,10 @@ pub(crate) enum OldRun {
 impl App {
     /// Opens a built-in play, and sets the current run aside. Returns whether the play exists.
     pub fn open_play(&mut self, name: &str) -> bool {
+        if let Some(Ok(problem)) = Problem::named(name, self.now) {
+            self.switch_to(Simulation::open(problem.open()));
+            return true;
+        }
         // The lesson list shows numbers, so accept those too.
         let number = name.strip_prefix("lesson ").unwrap_or(name).parse::<usize>().ok();
         let lesson = number.and_then(numbered_lesson);

@@ -2,9 +2,7 @@
 //!
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
-use super::words::{
-    as_noun, entries, first_that_fits, has_placeholder_command, payload_in_brief, sentence,
-};
+use super::words::{as_noun, entries, first_that_fits, payload_in_brief, sentence};
 use super::{ServerStatus, View};
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::{Entry, Payload, RaftLog};
@@ -173,7 +171,7 @@ fn name_commands(
 ) -> Option<String> {
     let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
     let mut named: Vec<_> =
-        searched.filter(|entry| !has_placeholder_command(simulation, *entry)).collect();
+        searched.filter(|entry| !simulation.setup().has_placeholder_command(*entry)).collect();
     if named.iter().all(|entry| entry.payload == Payload::Noop) {
         return None;
     }

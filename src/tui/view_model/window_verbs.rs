@@ -74,6 +74,7 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
             "[on|off]",
             "Shows or hides a lecture's elapsed time, beside the plan for its chapter.",
         ),
+        ("practice", "[NUMBER]", "Opens a generated exam problem; without a number, a random one."),
         ("reload", "", "Reads the open play's file again, and keeps your place in it."),
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
         (

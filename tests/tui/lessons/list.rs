@@ -13,7 +13,7 @@ fn the_lesson_list_names_the_current_section_and_those_below() {
         window.keys("/ two leaders Enter");
         window
             .sees("Challenges")
-            .sees("▌ Two leaders")
+            .sees("▌ 1 Two leaders")
             .sees("▾ Figures, Plays ")
             .misses("▾ Challenges");
         window.keys("G").sees("Lessons and plays ━ Plays ━").misses("▾");

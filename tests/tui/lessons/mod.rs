@@ -5,6 +5,7 @@ mod giveaways;
 mod hand_ins;
 mod list;
 mod playthrough;
+mod practice;
 mod questions;
 mod solutions;
 mod task_conditions;

@@ -3,7 +3,9 @@
 use super::actions::STATEMENT_STEPS_MAX;
 use crate::raft::ids::NodeId;
 use crate::raft::node::ChangeKind;
+use crate::session::Simulation;
 use crate::session::course::figures;
+use crate::session::course::practice::Problem;
 use crate::session::finding::STATES as DEFAULT_STATE_BUDGET;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
@@ -46,6 +48,10 @@ impl App {
             Plan::ReturnToMark => self.run_handler(returning::return_to_mark),
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
+            Plan::Practice(problem) => {
+                let problem = problem.unwrap_or_else(|| Problem::random(self.now));
+                self.switch_to(Simulation::open(problem.open()));
+            }
             Plan::Reload => self.request_reload()?,
             Plan::ShowLectureTime(shows) => self.ui.preferences.shows_lecture_time = shows,
             Plan::Quit => self.send_loop_request(LoopRequest::Quit),
@@ -186,7 +192,8 @@ impl App {
     /// Opens a built-in play, or has the event loop look for a file.
     fn open_by_name(&mut self, name: String) {
         // The event loop falls back to the built-in play. A web page has no files.
-        let may_be_file = figures::yields_to_file(&name) && !self.ui.preferences.in_browser;
+        let yields_to_file = figures::yields_to_file(&name) || Problem::named(&name, 0).is_some();
+        let may_be_file = yields_to_file && !self.ui.preferences.in_browser;
         let built_in = figures::named(&name).map_or(name.as_str(), |play| play.name);
         let is_opened = if may_be_file { false } else { self.open_play(built_in) };
         if !is_opened {

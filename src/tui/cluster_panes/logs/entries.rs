@@ -8,8 +8,8 @@ use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::{Pen, columns, digits};
+use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
-use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -118,7 +118,7 @@ pub(super) fn cell(
     let knows_commit = node.is_up() && entry.index <= node.commit_index();
     let mut fills = if !node.is_up() {
         [theme.dimmed_entry(entry.term), theme.on_disk()]
-    } else if command_width == 0 && words::has_placeholder_command(view.simulation, entry) {
+    } else if command_width == 0 && view.simulation.setup().has_placeholder_command(entry) {
         [theme.entry(entry.term); 2]
     } else {
         [theme.entry(entry.term), theme.command(entry.term, knows_commit)]

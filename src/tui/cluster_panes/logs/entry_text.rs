@@ -5,7 +5,7 @@ use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::tui::toolkit::pen::columns;
-use crate::tui::view_model::{View, shorten, words};
+use crate::tui::view_model::{View, shorten};
 
 /// A command of up to this many columns is never shortened.
 pub(super) const COMMAND_WIDTH_MAX: u16 = 22;
@@ -25,7 +25,7 @@ pub(crate) fn cell_text(view: &View<'_>, entry: Entry<'_>, width: u16) -> String
             ChangeKind::Learner => format!("{}{node}", theme.signs.outside),
         };
     }
-    if words::has_placeholder_command(view.simulation, entry) {
+    if view.simulation.setup().has_placeholder_command(entry) {
         return String::new();
     }
     let Ok(command) = decode_command(bytes) else { return "?".to_owned() };

@@ -12,6 +12,7 @@ mod task_rows;
 pub(crate) mod tasks;
 
 use crate::session::course::lesson::Attempt;
+use crate::session::course::practice::Problem;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
 use crate::tui::features::{alarm, role_play};
@@ -189,6 +190,8 @@ fn end_play(app: &mut App) {
         });
     } else if has_seen_end && let Some(next) = next_lesson(app) {
         app.open_play(next.name);
+    } else if has_seen_end && let Some(next) = next_problem(app) {
+        app.open_play(&next.to_string());
     } else {
         app.ui.say(end_of_play_message(app));
     }
@@ -204,6 +207,9 @@ pub(crate) fn report_end_of_play(app: &mut App) {
 }
 
 fn end_of_play_message(app: &App) -> String {
+    if let Some(next) = next_problem(app) {
+        return format!("the end of this problem: n opens the next one, {next}");
+    }
     match next_lesson(app).and_then(ShippedPlay::open) {
         Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
         None if app.ui.log_panes.demonstrates_answer => {
@@ -229,6 +235,11 @@ pub(crate) fn has_finished_play(app: &App) -> bool {
 fn next_lesson(app: &App) -> Option<&'static ShippedPlay> {
     let (open, _) = app.simulation.play()?;
     numbered_lesson(lesson_number(open.shipped?.name)? + 1)
+}
+
+fn next_problem(app: &App) -> Option<Problem> {
+    let (open, _) = app.simulation.play()?;
+    Problem::with_title(&open.name).map(Problem::next)
 }
 
 /// Returns to the previous text, with the cluster as it was then.

@@ -2,8 +2,8 @@
 
 use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
-use crate::session::course::shipped::lesson_number;
-use crate::session::{CHALLENGES, ShippedPlay, Texts};
+use crate::session::course::shipped::{challenge_number, lesson_number};
+use crate::session::{ShippedPlay, Texts};
 use crate::tui::state::{Mode, Pane, Ui, modes};
 use crate::tui::view_model::play_titles::{self, GROUPS, ListedPlay, title_of};
 use crate::tui::view_model::sheet::{ListLayout, Sheet, SheetRow};
@@ -28,9 +28,15 @@ const NEW_CLUSTER: &str = "A cluster of your own";
 const ABOUT_NEW_CLUSTER: &str =
     "Five servers, and nothing has happened yet. Enter opens it; u goes back to this run.";
 
+/// The entry for a generated problem.
+const PRACTICE_TITLE: &str = "Practice for an exam";
+const ABOUT_PRACTICE: &str = "Five exam questions about random logs. Enter opens a new problem each time. Outside \
+    this list, type :practice 41 for problem 41.";
+
 enum ListLine<'a> {
     NewCluster,
     Repair(&'static ListedPlay),
+    Practice,
     Heading(&'static str),
     /// A question that the user once answered wrongly, and its text.
     Review(OldQuestion, &'a str),
@@ -40,6 +46,7 @@ enum ListLine<'a> {
 fn lines(ui: &Ui) -> Vec<ListLine<'_>> {
     let mut lines = vec![ListLine::NewCluster];
     lines.extend(play_titles::named(REPAIR_PLAY).map(ListLine::Repair));
+    lines.push(ListLine::Practice);
     let review_questions = &ui.preferences.course.once_more;
     if !review_questions.is_empty() {
         lines.push(ListLine::Heading("Once more"));
@@ -62,12 +69,14 @@ fn sheet(view: &View<'_>) -> Sheet {
     let rows = lines.iter().map(|line| match line {
         ListLine::NewCluster => item_row(NEW_CLUSTER, String::new()),
         ListLine::Repair(_) => item_row(REPAIR_TITLE, String::new()),
+        ListLine::Practice => item_row(PRACTICE_TITLE, String::new()),
         ListLine::Heading(name) => SheetRow::Group((*name).to_owned()),
         ListLine::Review(_, text) => item_row(text, String::new()),
-        ListLine::Play(listed) => item_row(&listed.title, progress_text(view, listed)),
+        ListLine::Play(listed) => item_row(&numbered_title(listed), progress_text(view, listed)),
     });
     let description = match lines.get(view.ui.pane_scroll(Pane::Lessons).cursor) {
         Some(ListLine::NewCluster) => ABOUT_NEW_CLUSTER.to_owned(),
+        Some(ListLine::Practice) => ABOUT_PRACTICE.to_owned(),
         Some(ListLine::Play(listed) | ListLine::Repair(listed)) => listed.about.clone(),
         Some(ListLine::Review(question, text)) => {
             let lesson = title_of(question.lesson.name).unwrap_or_default();
@@ -91,19 +100,28 @@ fn searchable_texts(ui: &Ui) -> Vec<String> {
     let searchable_text = |line: ListLine<'_>| match line {
         ListLine::NewCluster => format!("{NEW_CLUSTER} {ABOUT_NEW_CLUSTER} free play"),
         ListLine::Repair(_) => REPAIR_TITLE.to_owned(),
+        ListLine::Practice => format!("{PRACTICE_TITLE}\n{ABOUT_PRACTICE}"),
         // A heading has no action, so it never matches.
         ListLine::Heading(_) => String::new(),
         ListLine::Review(_, text) => text.to_owned(),
         ListLine::Play(listed) => {
             let kind = if is_challenge(listed) { "challenge" } else { "" };
-            format!("{}\n{} {kind}", listed.title, listed.about)
+            format!("{}\n{} {kind}", numbered_title(listed), listed.about)
         }
     };
     lines(ui).into_iter().map(searchable_text).collect()
 }
 
 fn is_challenge(listed: &ListedPlay) -> bool {
-    CHALLENGES.iter().any(|challenge| challenge.name == listed.play.name)
+    challenge_number(listed.play.name).is_some()
+}
+
+/// A title with the number by which the play can be opened. A lesson's title already has it.
+fn numbered_title(listed: &ListedPlay) -> String {
+    match challenge_number(listed.play.name) {
+        Some(number) => format!("{number} {}", listed.title),
+        None => listed.title.clone(),
+    }
 }
 
 /// Whether a lesson was read to its end, or a challenge solved.
@@ -143,11 +161,16 @@ pub enum LessonSelection {
     Question(OldQuestion),
 }
 
-/// The selection in the lesson list. `None` on a heading.
+/// Whether the cursor is on the entry for a practice problem, for which [`LessonSelection`] has no variant.
+pub(super) fn is_on_practice(ui: &Ui) -> bool {
+    matches!(lines(ui).get(ui.pane_scroll(Pane::Lessons).cursor), Some(ListLine::Practice))
+}
+
+/// The selection in the lesson list. `None` on a heading, and on the entry for a practice problem.
 pub fn chosen(ui: &Ui) -> Option<LessonSelection> {
     match lines(ui).get(ui.pane_scroll(Pane::Lessons).cursor)? {
         ListLine::NewCluster => Some(LessonSelection::Own),
-        ListLine::Heading(_) => None,
+        ListLine::Heading(_) | ListLine::Practice => None,
         ListLine::Review(question, _) => Some(LessonSelection::Question(*question)),
         ListLine::Play(listed) | ListLine::Repair(listed) => {
             Some(LessonSelection::Play(listed.play))
@@ -161,7 +184,9 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
     let start = find_line(ui, |listed| Some(listed.play) == open_play).unwrap_or(0);
     let lines = lines(ui);
     let is_unfinished = |line: &usize| match &lines[*line] {
-        ListLine::NewCluster | ListLine::Repair(_) | ListLine::Heading(_) => false,
+        ListLine::NewCluster | ListLine::Repair(_) | ListLine::Practice | ListLine::Heading(_) => {
+            false
+        }
         ListLine::Review(..) => true,
         ListLine::Play(listed) => !is_done(ui, listed),
     };
@@ -172,6 +197,13 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
 pub fn numbered(number: &str, ui: &Ui) -> Option<usize> {
     find_line(ui, |listed| {
         lesson_number(listed.play.name).is_some_and(|it| it.to_string() == number)
+    })
+}
+
+/// The line of the challenge with this number. Leading zeros are not accepted.
+pub(super) fn line_of_challenge(number: &str, ui: &Ui) -> Option<usize> {
+    find_line(ui, |listed| {
+        challenge_number(listed.play.name).is_some_and(|it| it.to_string() == number)
     })
 }
 

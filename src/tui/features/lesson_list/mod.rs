@@ -4,15 +4,19 @@ pub(crate) mod draw;
 pub(crate) mod keys;
 
 use crate::session::course::figures;
+use crate::session::course::practice::PRACTICE;
 use crate::session::course::progress::OldQuestion;
+use crate::session::course::shipped::challenge_number;
 use crate::session::{LessonProgress, ShippedPlay, Texts};
 use crate::sim::play::pointing::without_pointing;
 use crate::tui::features::role_play;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
-use draw::{LessonSelection, chosen, line_of, line_of_figure, numbered};
+use draw::{
+    LessonSelection, chosen, is_on_practice, line_of, line_of_challenge, line_of_figure, numbered,
+};
 
 /// Marks the typed number as that of a figure instead of a lesson.
 const FIGURE_PREFIX: &str = "f";
@@ -58,7 +62,8 @@ fn choose_figure(app: &mut App, earlier_digits: &str, digit: u8) -> KeyResult {
     Err(format!("there is no Figure {digit}").into())
 }
 
-/// Selects a lesson by number, one digit at a time: `1` selects lesson 1, and a following `2` lesson 12.
+/// Selects a lesson by number, one digit at a time: `1` selects lesson 1, and a following `2` lesson 12. While the cursor
+/// is on a challenge, a number that a challenge has selects that instead.
 pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
     let typed = app.ui.opened.typed.clone();
     if let Some(LessonSelection::Play(play)) = chosen(&app.ui)
@@ -67,13 +72,23 @@ pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
     {
         return choose_figure(app, earlier_digits, digit);
     }
-    // The earlier digits count only while the cursor is still on their lesson.
+    let is_on_challenge = matches!(
+        chosen(&app.ui),
+        Some(LessonSelection::Play(play)) if challenge_number(play.name).is_some()
+    );
+    let find = |number: &str, ui: &Ui| {
+        let challenge = line_of_challenge(number, ui).filter(|_| is_on_challenge);
+        challenge
+            .map(|line| ("challenge", line))
+            .or_else(|| Some(("lesson", numbered(number, ui)?)))
+    };
+    // The earlier digits count only while the cursor is still on their play.
     let cursor = app.ui.pane_scroll(Pane::Lessons).cursor;
-    let is_on_typed_lesson = numbered(&typed, &app.ui) == Some(cursor);
-    let earlier_digits = if is_on_typed_lesson { &typed } else { "" };
+    let is_on_typed_play = find(&typed, &app.ui).is_some_and(|(_, line)| line == cursor);
+    let earlier_digits = if is_on_typed_play { &typed } else { "" };
     for number in [format!("{earlier_digits}{digit}"), digit.to_string()] {
-        if let Some(line) = numbered(&number, &app.ui) {
-            app.ui.say(format!("Enter opens lesson {number}"));
+        if let Some((kind, line)) = find(&number, &app.ui) {
+            app.ui.say(format!("Enter opens {kind} {number}"));
             app.ui.pane_scroll_mut(Pane::Lessons).cursor = line;
             app.ui.opened.typed = number;
             return Ok(());
@@ -84,6 +99,10 @@ pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
 
 /// Opens the selection: a play where it was left, or a review question at its moment.
 pub(crate) fn open_selected(app: &mut App) -> KeyResult {
+    if is_on_practice(&app.ui) {
+        app.open_play(PRACTICE);
+        return Ok(());
+    }
     match chosen(&app.ui).ok_or(ON_HEADING)? {
         LessonSelection::Play(play) => resume_play(app, play),
         LessonSelection::Question(question) => {

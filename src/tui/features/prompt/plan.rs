@@ -1,6 +1,7 @@
 //! What a typed line asks for, and whether that is possible now.
 
 use super::new_cluster::NewCluster;
+use crate::session::course::practice::Problem;
 use crate::session::{Page, reloading};
 use crate::sim::play::names::{MOMENTS, is_mark, is_number};
 use crate::sim::play::{Instruction, Statement};
@@ -40,6 +41,8 @@ pub(crate) enum Plan {
     ReturnToMark,
     StartChaos,
     StopChaos,
+    /// Opens this practice problem, or a random one.
+    Practice(Option<Problem>),
     Reload,
     /// Shows or hides the elapsed and the planned time of a lecture.
     ShowLectureTime(bool),

@@ -97,6 +97,10 @@ fn describe_plan(app: &App, plan: &Plan) -> String {
         Plan::Mark(name) => format!("names this moment `{name}`"),
         Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
         Plan::StopChaos => "stops the random faults".to_owned(),
+        Plan::Practice(Some(problem)) => format!("opens {problem}"),
+        Plan::Practice(None) => {
+            "opens a random exam problem; add a number to choose one".to_owned()
+        }
         Plan::Reload => "reads the play's file again, and keeps your place".to_owned(),
         Plan::ShowLectureTime(true) => "shows the elapsed and planned time".to_owned(),
         Plan::ShowLectureTime(false) => "hides the elapsed and planned time".to_owned(),

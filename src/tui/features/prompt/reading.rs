@@ -6,6 +6,7 @@ use super::plan::{Plan, check_plan, mark_names};
 use super::statements::{read_as_play, read_statements};
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
+use crate::session::course::practice::Problem;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
 use crate::sim::play::settings::SETTINGS;
@@ -123,6 +124,11 @@ fn read_window_command(app: &App, line: &str) -> Option<Result<Plan, String>> {
         ("plan", "on") => Plan::ShowLectureTime(true),
         ("plan", "off") => Plan::ShowLectureTime(false),
         ("plan", _) => return Some(Err("type `plan on` or `plan off`".to_owned())),
+        ("practice" | "practise", "") => Plan::Practice(None),
+        // `practice = 5` is a write.
+        ("practice" | "practise", _) if !rest.contains('=') => {
+            return Some(Problem::named(line, 0)?.map(|problem| Plan::Practice(Some(problem))));
+        }
         ("reload", "") => Plan::Reload,
         ("reload", _) => {
             return Some(Err(

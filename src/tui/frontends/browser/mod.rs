@@ -7,6 +7,8 @@ mod screen;
 pub(crate) mod trace;
 
 use super::window::{Device, Window};
+use crate::session::course::lookup;
+use crate::session::course::practice::Problem;
 use crate::session::course::progress::{ASK_AGAIN_AFTER, CourseProgress};
 use crate::session::saved::journal::{FileChange, MAGIC};
 use crate::session::simulation::OpenPlay;
@@ -97,7 +99,7 @@ struct KeyCapture {
 pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>> {
     let requested = match Simulation::from_session(options.run) {
         Some(resumed) => Ok(resumed),
-        None => simulation_for(options.address),
+        None => simulation_for(options.address, page.now()),
     };
     let (mut simulation, error) = match requested {
         Ok(simulation) => (simulation, None),
@@ -128,8 +130,8 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
     )
 }
 
-/// Starts the simulation that the URL asks for.
-fn simulation_for(address: &str) -> Result<Simulation, String> {
+/// Starts the simulation that the URL asks for. `entropy` picks a practice problem if the URL has no number.
+fn simulation_for(address: &str, entropy: u64) -> Result<Simulation, String> {
     let (name, text, position) = match address.split_once('=') {
         Some(("do", text)) => ("link", text, At::EndWithStory),
         Some(("play", text)) if is_saved_run(text.as_bytes()) => ("play", text, At::StartWithStory),
@@ -138,7 +140,7 @@ fn simulation_for(address: &str) -> Result<Simulation, String> {
             return Ok(Simulation::new(Setup::paper()));
         }
         _ if address == TEXTBOOK_ADDRESS => return Ok(Simulation::new(Setup::textbook())),
-        _ => return open_shipped(address),
+        _ => return open_built_in(address, entropy),
     };
     // A long run is saved as its journal, and resumes where it was left.
     if text.starts_with(MAGIC)
@@ -159,7 +161,12 @@ fn simulation_for(address: &str) -> Result<Simulation, String> {
     Ok(simulation)
 }
 
-fn open_shipped(name: &str) -> Result<Simulation, String> {
+fn open_built_in(request: &str, entropy: u64) -> Result<Simulation, String> {
+    let usual_name = lookup::usual_name(request, entropy).transpose()?;
+    let name = usual_name.as_deref().unwrap_or(request);
+    if let Some(problem) = Problem::with_name(name) {
+        return Ok(Simulation::open(problem.open()));
+    }
     if let Some(play) = shipped_play(name).and_then(ShippedPlay::open) {
         return Ok(Simulation::open(play));
     }

@@ -139,18 +139,6 @@ pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
         .unwrap_or_else(|_| "?".to_owned())
 }
 
-/// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
-/// generated.
-pub(crate) fn has_placeholder_command(simulation: &Simulation, entry: Entry<'_>) -> bool {
-    if simulation.setup().presets.is_empty() {
-        return false;
-    }
-    let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
-        return false;
-    };
-    key == format!("k{}", entry.index).as_bytes() && value == format!("t{}", entry.term).as_bytes()
-}
-
 /// The singular and the plural of what a server collects: votes or pre-votes.
 pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
     if node.role() == Some(Role::PreCandidate) {

@@ -1,0 +1,116 @@
+//! Practice problems in the window: finding one, and reading every page of it at 80x24.
+
+use crate::support::effort::short_or_long;
+use crate::support::practice::problems;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::assert_reads;
+use granary::play::pointing::without_pointing;
+use granary::play::statement::ANSWER_LETTERS;
+use granary::play::{Instruction, Play, Question};
+use granary::session::{OpenPlay, Page};
+use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::update::LoopRequest;
+
+fn title(window: &TestWindow) -> String {
+    window.app.simulation.play().map(|(open, _)| open.name.clone()).unwrap_or_default()
+}
+
+/// Turns every page, and checks that each is shown in full. `guess` picks a choice, or `None` to skip the question.
+fn read_through(play: &Play, guess: impl Fn(&Question) -> Option<usize>) {
+    let mut window = TestWindow::at_play(OpenPlay::named("", play.clone())).sized(80, 24);
+    assert_reads(&mut window, play.about.as_deref().expect("it states its assumptions"));
+    window.keys("PgDn");
+    let mut replies: Vec<String> = Vec::new();
+    for statement in &play.statements {
+        let Some(text) = statement.what.words() else { continue };
+        if matches!(window.app.simulation.page(), Some(Page::Reply(_))) {
+            assert_reads(&mut window, &replies.pop().expect("the guess was wrong"));
+            window.keys("PgDn");
+        }
+        assert_reads(&mut window, &without_pointing(text));
+        replies.drain(..).for_each(|reply| assert_reads(&mut window, &reply));
+        let Instruction::Ask(question) = &statement.what else {
+            window.keys("PgDn");
+            continue;
+        };
+        let guess = guess(question);
+        for (index, choice) in question.choices.iter().enumerate() {
+            assert_reads(&mut window, &choice.text);
+            let reply = choice.reply.as_ref().filter(|_| guess.is_none_or(|it| it == index));
+            replies.extend(reply.map(ToString::to_string));
+        }
+        window.keys(
+            &guess.map_or("PgDn".to_owned(), |it| ANSWER_LETTERS[it].to_lowercase().to_string()),
+        );
+    }
+}
+
+/// A skipped question has the longest answer page, with the replies to all wrong choices.
+#[test]
+fn every_page_fits_80x24_if_the_questions_are_skipped() {
+    for (_, play) in problems().iter().step_by(short_or_long(10, 1)) {
+        read_through(play, |_| None);
+    }
+}
+
+#[test]
+fn every_page_fits_80x24_after_a_right_or_a_wrong_answer() {
+    for (number, play) in problems().iter().step_by(short_or_long(19, 5)) {
+        let offset = usize::try_from(number % 3).expect("it is small");
+        read_through(play, |question| Some((question.right + offset) % question.choices.len()));
+    }
+}
+
+#[test]
+fn the_lesson_list_offers_a_random_problem_on_its_first_screen() {
+    let open_at = |microseconds| {
+        let mut window = TestWindow::of(3);
+        window.app.now += microseconds;
+        window.keys("L").sees("Practice for an exam").keys("Up");
+        assert_reads(&mut window, "type :practice 41 for problem 41");
+        window.keys("Enter");
+        title(&window)
+    };
+    assert!(open_at(1).starts_with("Practice "), "{}", open_at(1));
+    assert_ne!(open_at(1), open_at(2));
+}
+
+#[test]
+fn the_prompt_opens_a_problem_by_its_number() {
+    let mut window = TestWindow::of(3);
+    window.line("practice 207").sees("Practice 207 (Granary ");
+    window.line("Practise #8").sees("Practice 8 (Granary ");
+    window.line("practice soon").sees("there is no practice problem `soon`").keys("Esc Esc");
+    window.line("practice");
+    assert!(title(&window).starts_with("Practice ") && !title(&window).starts_with("Practice 8 "));
+
+    // The event loop opens a file of this name if there is one.
+    window.keys(":").send(&Input::Paste("open practice-12".to_owned()));
+    let request = window.press(Key::plain(KeyCode::Enter));
+    assert_eq!(request, LoopRequest::Open("practice-12".to_owned()));
+}
+
+#[test]
+fn a_key_named_practice_can_still_be_written() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s2; settle").line("practice = daily").line("settle").sees("practice=daily");
+}
+
+#[test]
+fn the_last_page_leads_to_the_next_problem() {
+    let mut window = TestWindow::of(3);
+    window.line("practice 99").press_until("PgDn", |it| it.is_at_end_of_play());
+    assert_reads(&mut window, "The next problem is practice 100.");
+    window
+        .press_until("PgDn", |it| it.status_line().contains("n opens the next one, practice 100"));
+    window.keys("PgDn").sees("Practice 100 (Granary ");
+}
+
+#[test]
+fn challenges_are_numbered_and_a_digit_chooses_among_them() {
+    let mut window = TestWindow::of(3);
+    window.keys("L / two leaders Enter").sees("1 Two leaders");
+    window.keys("12").sees("Enter opens challenge 12").keys("4").sees("Enter opens challenge 4");
+    // No challenge has this number.
+    window.keys("17").sees("Enter opens lesson 17").keys("3").sees("Enter opens lesson 3");
+}
