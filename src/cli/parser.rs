@@ -17,22 +17,27 @@ use super::given_logs;
 use super::help;
 use super::os;
 use super::output::{self, Output};
+use super::play_words;
 use super::sources;
 use super::wrap::HELP_COLUMNS;
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
-use granary::session::course::{figures, lookup};
 use granary::text::{visible, visible_bytes};
 use std::ffi::OsString;
 use std::path::Path;
 
+/// The commands whose names opened a user's play in earlier releases, and must still do so.
+const COMMANDS_THAT_YIELD: [&str; 6] =
+    ["backup", "restore", "explain", "lesson", "challenge", "practice"];
+
 /// Words with which a student may look for the lessons.
-const COURSE_WORDS: &str = "challenge challenges course exercise exercises homework lesson practice practise progress \
+const COURSE_WORDS: &str = "challenge challenges course exam exams exercise exercises homework lesson problems progress \
     quiz quizzes study tour tutor tutorial tutorials";
 const COURSE_ADVICE: &str = "`granary-tui lessons` lists the lessons and challenges, `granary-tui lesson 1` or \
-    `granary-tui challenge 1` opens one, and the key L in the window shows your progress";
+    `granary-tui challenge 1` opens one, `granary-tui practice` opens an exam problem, and the key L in the window \
+    shows your progress";
 /// Words with which a student may look for help with a task.
 const HINT_WORDS: &str = "answer answers hint hints solution solutions";
 const HINT_ADVICE: &str = "at a lesson's task, the key ? shows a hint, and n leads to the solution";
@@ -41,6 +46,9 @@ const WINDOW_WORDS: &str =
     "cluster demo launch sim simulate simulation start tui visualise visualize";
 const WINDOW_ADVICE: &str =
     "to watch a cluster in the window, type `granary-tui` or `granary-tui --nodes 3`";
+
+const SEED_TIP: &str =
+    "  tip: a play sets its own seed, as in `granary-tui run --do \"seed 42; until leader\"`";
 
 /// See Raft think: real Raft code on a simulated cluster, in a terminal window
 #[derive(Parser, Debug)]
@@ -64,8 +72,33 @@ pub enum CliCommand {
         #[arg(allow_hyphen_values = true)]
         topic: Vec<String>,
     },
-    /// List the lessons and challenges
-    Lessons(LessonsArgs),
+    /// Open a lesson, as in `lesson 1`, or list them all
+    ///
+    /// The window's options may follow. In the window, the key L shows your progress.
+    Lesson {
+        /// The lesson's number, or words from its title
+        #[arg(value_name = "LESSON")]
+        name: Vec<String>,
+    },
+    /// Open a challenge, as in `challenge 1`, or list them all
+    ///
+    /// The window's options may follow.
+    Challenge {
+        /// The challenge's number, or words from its title
+        #[arg(value_name = "NUMBER")]
+        name: Vec<String>,
+    },
+    /// Open a generated exam problem, as in `practice 41`
+    ///
+    /// A problem asks five questions about one set of logs. Within a release, a number always gives the same problem.
+    /// The window's options may follow.
+    ///
+    /// `practice 41` works wherever a play's name does: `granary-tui lessons --hand-out practice 41` prints a worksheet,
+    /// `granary-tui lessons --guide practice 41` prints its key, and `granary-tui plays practice 41` prints the play.
+    Practice {
+        /// The problem's number [default: a random one]
+        number: Option<String>,
+    },
     /// List the plays that come with the program, or print one
     Plays(PlaysArgs),
     /// Say whether logs can occur, who can win, and what is safe
@@ -81,15 +114,17 @@ pub enum CliCommand {
     /// `granary-tui help your-raft` shows how to write one. The exit code is 1 if a rule is proved broken, 2 if a trace
     /// cannot be judged, and 0 otherwise.
     Judge(JudgeArgs),
-    /// Judge what students hand in for an exercise
-    Grade(GradeArgs),
-    /// Find the shortest path to a condition, as a play
-    Find(FindArgs),
     /// Run a server process of a cluster, for Redis clients
     ///
     /// Only local clients can connect, but any local user can. The server's record of its inputs holds all keys and
     /// values. Anyone who has the file `cluster` can speak for any server. On Windows, it needs WSL.
     Serve(ServeArgs),
+    /// List the lessons and challenges, or print a worksheet or a guide
+    Lessons(LessonsArgs),
+    /// Judge what students hand in for an exercise
+    Grade(GradeArgs),
+    /// Find the shortest path to a condition, as a play
+    Find(FindArgs),
     /// Search random runs for violated invariants
     Fuzz(FuzzArgs),
     /// Run your Maelstrom nodes under faults, and judge them
@@ -133,8 +168,7 @@ pub fn command() -> Command {
 /// the exit code as the error.
 pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     let mut args: Vec<_> = args.collect();
-    join_figure(&mut args);
-    if let Err(message) = join_lesson(&mut args) {
+    if let Err(message) = join_play_names(&mut args) {
         output::print_error(&message);
         return Err(USAGE_ERROR);
     }
@@ -153,41 +187,31 @@ fn try_parse(args: &[OsString]) -> Result<Cli, clap::Error> {
     // Building the full help takes longer than most commands take to run, so do it only on demand.
     let matches = match Cli::command().try_get_matches_from(args) {
         Err(error) if is_help(&error) => {
-            help::with_commands_last(command()).try_get_matches_from(args)?
+            help::with_command_list(command()).try_get_matches_from(args)?
         }
         result => result?,
     };
     Cli::from_arg_matches(&matches)
 }
 
-/// Rewrites `granary-tui figure 7` as `granary-tui figure-7`. This is unambiguous, because the window takes only one
-/// file.
-fn join_figure(args: &mut Vec<OsString>) {
-    let [_, word, number, ..] = &args[..] else { return };
-    let (Some(word), Some(number)) = (word.to_str(), number.to_str()) else { return };
-    if number.starts_with(|first: char| first.is_ascii_digit())
-        && let Some(number) = figures::number_in(&format!("{word} {number}"))
-    {
-        args[1] = format!("figure-{number}").into();
-        args.remove(2);
+/// Makes one argument of each name such as `lesson 2`, for the window and for the commands that take plays.
+fn join_play_names(args: &mut Vec<OsString>) -> Result<(), String> {
+    play_words::join_figure(args);
+    let first = args.get(1).and_then(|arg| arg.to_str()).unwrap_or_default().to_owned();
+    play_words::join_first_words(args)?;
+    match first.as_str() {
+        "run" | "grade" => {
+            play_words::join_numbered(args, |_, kind| sources::is_file(kind.as_ref()))
+        }
+        "plays" | "lessons" | "find" => play_words::join_numbered(args, is_valid),
+        _ if first.starts_with('-') => play_words::join_numbered(args, is_valid),
+        _ => {}
     }
+    Ok(())
 }
 
-/// Reads `granary-tui lesson 2` or `granary-tui challenge two leaders` as the name of that play.
-fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
-    let words = args.iter().skip(1).map_while(|arg| arg.to_str());
-    let words = words
-        .map(|word| if matches!(word, "--lesson" | "--challenge") { &word[2..] } else { word });
-    let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
-    // A single argument may be a file whose name has spaces.
-    let word_count = words.len();
-    if word_count < 2 {
-        return Ok(());
-    }
-    let Some(found) = lookup::find(&words.join(" ")) else { return Ok(()) };
-    let play = found.map_err(|error| format!("{error}. `granary-tui lessons` lists them all"))?;
-    args.splice(1..=word_count, [play.name.into()]);
-    Ok(())
+fn is_valid(args: &[OsString], _kind: &str) -> bool {
+    Cli::try_parse_from(args).is_ok()
 }
 
 /// Rewrites `granary-tui learn` as `granary-tui help learn`, unless a file or a play has the page's name.
@@ -214,13 +238,13 @@ fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
 }
 
 /// Makes `granary-tui backup` open a play or folder called `backup`, if one exists and the other arguments suit the
-/// window. The same goes for `restore` and `explain`. The name is moved behind `--`, where clap does not read it as a
+/// window. The same goes for the other [`COMMANDS_THAT_YIELD`]. The name is moved behind `--`, where clap does not read it as a
 /// command.
 fn prefer_existing_play(args: &mut Vec<OsString>) {
     let [program, name, options @ ..] = &args[..] else { return };
     let path = Path::new(name);
     let exists = || path.exists() || path.with_extension("play").exists();
-    if !(name == "backup" || name == "restore" || name == "explain") || !exists() {
+    if !COMMANDS_THAT_YIELD.iter().any(|command| name == command) || !exists() {
         return;
     }
     let options = options.strip_suffix(&["--".into()]).unwrap_or(options);
@@ -292,7 +316,7 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
         _ => error.to_string(),
     };
     if is_error {
-        text.lines().for_each(output::print_error);
+        without_misleading_tip(&text, error).lines().for_each(output::print_error);
         if error.kind() == ErrorKind::MissingRequiredArgument && args[1] == "run" {
             output::print_error(&format!("`run` needs a play; {WINDOW_ADVICE}"));
         }
@@ -302,6 +326,24 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     text.lines().for_each(|line| out.line(line));
     out.flush();
     SUCCESS
+}
+
+/// For an unknown option, clap suggests passing it as a value after `--`. That helps only if a file has that name.
+fn without_misleading_tip(text: &str, error: &clap::Error) -> String {
+    let option = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();
+    if error.kind() != ErrorKind::UnknownArgument || sources::is_file(option.as_ref()) {
+        return text.to_owned();
+    }
+    let takes_plays = text.contains(".play");
+    let lines =
+        text.lines().filter_map(|line| match line.trim_start().starts_with("tip: to pass") {
+            true if option == "--seed" && takes_plays => Some(SEED_TIP),
+            true if takes_plays => None,
+            _ => Some(line),
+        });
+    let mut lines: Vec<_> = lines.collect();
+    lines.dedup_by(|line, previous| line.is_empty() && previous.is_empty());
+    lines.join("\n")
 }
 
 /// Returns the error for an extra argument after the window's file. Clap's own error would call it a subcommand.

@@ -14,7 +14,10 @@ use std::collections::BTreeSet;
 const COLUMNS_MAX: usize = 80;
 const SCREEN_LINES: usize = 24;
 
-const VERBS: [&str; 17] = [
+const VERBS: [&str; 20] = [
+    "lesson",
+    "challenge",
+    "practice",
     "run",
     "wal",
     "find",
@@ -51,10 +54,10 @@ fn the_short_help_fits_on_one_screen() {
         assert!(window.contains(text), "{text}");
     }
     assert_eq!(window.matches("\n  granary-tui ").count(), 2);
-    let (common, rare) = commands.split_once("More: ").expect("rare ones share a line");
+    let (common, rare) = commands.split_once("More: ").expect("rare ones are only named");
     assert!(common.starts_with("\n  help ") && rare.contains("wal"), "{commands}");
     for verb in VERBS {
-        let is_rare = rare.trim().split(", ").any(|name| name == verb);
+        let is_rare = rare.split(',').any(|name| name.trim() == verb);
         assert!(is_rare || common.contains(&format!("\n  {verb} ")), "{verb}");
         let of_verb = run(&[verb, "-h"]);
         assert_eq!(of_verb.code, 0);

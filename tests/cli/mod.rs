@@ -18,6 +18,7 @@ mod man;
 pub mod manual;
 mod own_plays;
 mod pictures;
+mod practice;
 pub mod readme;
 mod refusals;
 mod run_output;

@@ -1,4 +1,4 @@
-//! Lays out the top-level `-h` and `--help`, with the window's options before the commands.
+//! Lays out the top-level `-h` and `--help`.
 
 use super::examples::EXAMPLES;
 use super::manual::pages;
@@ -12,8 +12,9 @@ const COMMON_COMMANDS: usize = 9;
 const EXAMPLE_COLUMNS: usize = 40;
 const COMMAND_COLUMNS: usize = 13;
 
-/// Moves the commands after the options. Clap would list them first, so this hides them and appends its own list.
-pub fn with_commands_last(program: Command) -> Command {
+/// Replaces clap's list of commands. In `-h`, a short list follows the few options. In `--help`, the whole list comes
+/// first, because the options fill several screens.
+pub fn with_command_list(program: Command) -> Command {
     let mut commands: Vec<_> = program.get_subcommands().collect();
     commands.sort_by_key(|command| command.get_display_order());
     let (common, rare) = commands.split_at(COMMON_COMMANDS);
@@ -23,18 +24,19 @@ pub fn with_commands_last(program: Command) -> Command {
         "Without a command, it opens the window. Press ? there for the keys.\n{}",
         example_list(first_examples)
     );
-    let short = format!("{}\n  More: {}", command_list(common), rare.join(", "));
-    let long = format!(
-        "{}\n\n{}\n\nMore examples:\n{}",
+    let more = wrapped("  More: ", &rare.join(", ")).join("\n");
+    let short_list = format!("{}\n{more}", command_list(common));
+    let long_top = format!(
+        "{top}\n\n{}\n\n{}",
         command_list(&commands),
         wrapped("", &format!("Help pages: {}", pages().join(", "))).join("\n"),
-        example_list(more_examples)
     );
     program
-        .help_template("{about}\n{usage-heading} {usage}\n\n{before-help}{all-args}{after-help}")
+        .help_template("{about}\n{usage-heading} {usage}\n{before-help}{all-args}{after-help}")
         .before_help(top)
-        .after_help(short)
-        .after_long_help(long)
+        .before_long_help(long_top)
+        .after_help(short_list)
+        .after_long_help(format!("More examples:\n{}", example_list(more_examples)))
         .mut_subcommands(|command| command.hide(true))
         .mut_args(|arg| {
             let is_common = ["nodes", "seed", "last"].contains(&arg.get_id().as_str());

@@ -1,20 +1,20 @@
-//! Printable worksheets for students: the questions of a lecture or lesson without their answers, and logs to fill in.
+//! Printable worksheets for students: a play's questions without their answers, the state that each is about, and
+//! logs to fill in.
 
+use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::wrap::{HELP_COLUMNS, paragraph};
 use anyhow::{Result, bail};
 use granary::cluster::ClusterView;
 use granary::ids::Index;
-use granary::log::Entry;
-use granary::log::wire::decode_command;
 use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
-use granary::play::{Instruction, Play, Question};
+use granary::play::{Instruction, Play, Question, Statement};
 use granary::session::Simulation;
+use granary::session::course::practice::Problem;
 use granary::session::saved::saving::shell_word;
 use granary::session::simulation::OpenPlay;
-use granary::text::visible_bytes;
 
 /// Column widths for the current logs, and for each continuation that students fill in.
 const NOW_COLUMNS: usize = 26;
@@ -59,6 +59,12 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let used_columns = title.chars().count() + name_field.len();
     let gap = usize::from(HELP_COLUMNS).saturating_sub(used_columns).max(NAME_GAP_MIN);
     out.line(&format!("{title}{}{name_field}", " ".repeat(gap)));
+    // A problem's summary states its assumptions, whereas another play's may give an answer away.
+    let is_problem = Problem::with_title(&title).is_some();
+    if let Some(about) = play.about.as_ref().filter(|_| is_problem) {
+        out.line("");
+        paragraph("", about, out);
+    }
     let mut simulation = Simulation::open(OpenPlay::new("", play));
     let mut number = 0;
     // A chapter's title is printed only once something follows it.
@@ -72,23 +78,43 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
             Instruction::Ask(question) => {
                 number += 1;
                 print_heading(chapter.take(), out);
+                if has_entries(simulation.view()) {
+                    print_state(number, simulation.view(), out);
+                }
                 print_question(number, question, out);
             }
-            // A later `back` to this mark shows an alternative outcome, so ask students to predict the logs for both.
-            Instruction::Mark(mark) => {
-                let is_back_target = statements[statements_done..].iter().any(
-                    |later| matches!(&later.what, Instruction::Back(target) if target == mark),
-                );
-                let has_entries =
-                    simulation.view().nodes().any(|node| node.log().last_index() > Index::ZERO);
-                if has_entries && is_back_target {
-                    print_heading(chapter.take(), out);
-                    print_logs(simulation.view(), out);
-                }
+            // Ask students to predict the logs for both outcomes.
+            Instruction::Mark(mark)
+                if !is_problem
+                    && has_entries(simulation.view())
+                    && shows_second_outcome(&statements[statements_done..], mark) =>
+            {
+                print_heading(chapter.take(), out);
+                print_logs(simulation.view(), out);
             }
             _ => {}
         }
     }
+}
+
+fn has_entries(view: ClusterView<'_>) -> bool {
+    view.nodes().any(|node| node.log().last_index() > Index::ZERO)
+}
+
+/// Whether these statements go back to a mark in order to tell another story, rather than to set a task.
+fn shows_second_outcome(statements: &[Statement], mark: &str) -> bool {
+    statements.iter().enumerate().any(|(index, statement)| {
+        let mut texts = statements[index..].iter().filter(|it| it.what.words().is_some());
+        matches!(&statement.what, Instruction::Back(target) if **target == *mark)
+            && !texts.next().is_some_and(|text| text.what.is_goal())
+    })
+}
+
+fn print_state(number: usize, view: ClusterView<'_>, out: &mut Output) {
+    out.line("");
+    out.line(&format!("     The servers at question {number}, with the term of each log entry:"));
+    out.line("");
+    state_table::lines(view).iter().for_each(|line| out.line(line));
 }
 
 fn print_heading(title: Option<String>, out: &mut Output) {
@@ -122,12 +148,4 @@ fn print_logs(view: ClusterView<'_>, out: &mut Output) {
         let log = node.log().iter().map(entry_text).collect::<Vec<_>>().join("  ");
         out.line(&format!("     {}  {log:NOW_COLUMNS$}  {blank}  {blank}", node.id()));
     }
-}
-
-/// Term and command, as in `2 x=5`; `-` if the entry is not a command.
-fn entry_text(entry: Entry<'_>) -> String {
-    let command = decode_command(entry.payload.as_bytes());
-    let command_text =
-        command.map(|command| command.in_brief(|bytes| visible_bytes(bytes).into_owned()));
-    format!("{} {}", entry.term, command_text.as_deref().unwrap_or("-"))
 }

@@ -1,0 +1,82 @@
+//! The table on a worksheet that shows each server's role, term, commit index and log.
+
+use crate::cli::wrap::{HELP_COLUMNS, padded};
+use granary::cluster::{ClusterView, NodeView};
+use granary::ids::Index;
+use granary::log::Entry;
+use granary::log::wire::decode_command;
+use granary::play::condition::role_word;
+use granary::text::visible_bytes;
+use unicode_width::UnicodeWidthStr;
+
+const INDENT: &str = "     ";
+const COLUMN_GAP: &str = "  ";
+/// Of longer logs, the table shows only the end.
+const INDEXES_MAX: u64 = 40;
+
+/// A heading, followed by one cell per server.
+type Column = Vec<String>;
+
+/// Returns the lines of the table. Columns that do not fit continue in another block below.
+pub fn lines(view: ClusterView<'_>) -> Vec<String> {
+    let column = |heading: &str, cell: &dyn Fn(NodeView<'_>) -> String| -> Column {
+        [heading.to_owned()].into_iter().chain(view.nodes().map(cell)).collect()
+    };
+    let names = column("", &|node| node.id().to_string());
+    let mut columns = vec![
+        column("role", &|node| role_word(node.role()).to_owned()),
+        column("term", &|node| node.hard_state().term.to_string()),
+        column("commitIndex", &|node| node.commit_index().to_string()),
+    ];
+    let last = view.nodes().map(|node| node.log().last_index().0).max().unwrap_or_default();
+    let omitted = last.saturating_sub(INDEXES_MAX);
+    if omitted > 0 {
+        columns.push(column("last index", &|node| node.log().last_index().to_string()));
+    }
+    for index in (omitted + 1..=last).map(Index) {
+        columns.push(column(&format!("#{index}"), &|node| log_cell(view, node, index)));
+    }
+
+    let mut lines = Vec::new();
+    let first_block = vec![INDENT.to_owned(); names.len()];
+    let empty_block = with_column(&first_block, &names);
+    let mut block = empty_block.clone();
+    for column in &columns {
+        let wider = with_column(&block, column);
+        if wider[0].width() > usize::from(HELP_COLUMNS) + COLUMN_GAP.len() {
+            lines.append(&mut block);
+            lines.push(String::new());
+            block = with_column(&empty_block, column);
+        } else {
+            block = wider;
+        }
+    }
+    lines.append(&mut block);
+    if omitted > 0 {
+        lines.push(format!("{INDENT}The entries up to #{omitted} are not shown."));
+    }
+    lines.iter().map(|line| line.trim_end().to_owned()).collect()
+}
+
+fn with_column(block: &[String], column: &Column) -> Vec<String> {
+    let width = column.iter().map(|cell| cell.width()).max().unwrap_or_default();
+    let rows = block.iter().zip(column);
+    rows.map(|(row, cell)| format!("{row}{}{COLUMN_GAP}", padded(cell, width))).collect()
+}
+
+fn log_cell(view: ClusterView<'_>, node: NodeView<'_>, index: Index) -> String {
+    match node.log().entry(index) {
+        Some(entry) if view.setup().has_placeholder_command(entry) => entry.term.to_string(),
+        Some(entry) => entry_text(entry),
+        None if index < node.log().first_index() => "snapshot".to_owned(),
+        None => String::new(),
+    }
+}
+
+/// Term and command, as in `2 x=5`; `-` if the entry is not a command.
+pub fn entry_text(entry: Entry<'_>) -> String {
+    let command = decode_command(entry.payload.as_bytes());
+    let command_text =
+        command.map(|command| command.in_brief(|bytes| visible_bytes(bytes).into_owned()));
+    format!("{} {}", entry.term, command_text.as_deref().unwrap_or("-"))
+}

@@ -1,0 +1,151 @@
+//! Practice problems and numbered lessons on the command line, and the logs on a worksheet.
+
+use crate::support::cli::{Folder, RunOutput, program, run, run_command};
+use crate::support::practice::{problem_text, questions};
+use granary::play::parse_play;
+use granary::play::statement::ANSWER_LETTERS;
+use std::collections::BTreeSet;
+
+fn words(line: &str) -> Vec<&str> {
+    line.split(' ').collect()
+}
+
+fn output(line: &str) -> String {
+    let ran = run(&words(line));
+    assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{line}");
+    ran.out
+}
+
+fn run_in(folder: &Folder, line: &str) -> RunOutput {
+    run_command(program(&words(line)).current_dir(folder.path("")), b"")
+}
+
+#[test]
+fn a_problem_can_be_named_wherever_a_play_can() {
+    for name in ["practice 73", "practice-73", "Practice 073"] {
+        assert_eq!(output(&format!("plays {name}")), problem_text(73));
+        assert_eq!(output(&format!("run --quiet {name}")), "ok practice 73\n");
+        for command in ["{} --print", "--print {}", "{} --hand-out", "lessons --guide {}"] {
+            let shown = output(&command.replace("{}", name));
+            assert!(shown.contains("Practice 73 (Granary "), "{command}: {shown}");
+        }
+    }
+    assert_eq!(run(&["plays", "practice 73"]).out, problem_text(73));
+    assert_eq!(output("run -q practice 5 practice 6").lines().count(), 2);
+    assert!(
+        run(&["find", "s2 role=candidate", "practice", "73", "--at", "start"])
+            .out
+            .contains("elect s2")
+    );
+}
+
+#[test]
+fn practice_alone_picks_a_problem_unless_a_file_has_that_name() {
+    let title = |_| output("plays practice").lines().next().map(str::to_owned);
+    assert!((0..4).map(title).collect::<BTreeSet<_>>().len() > 1);
+    assert!(output("practice --print").contains("Practice "));
+
+    for name in ["practice", "practice.play", "lesson.play", "challenge", "8.play"] {
+        let folder = Folder::with(&[(name, b"title \"Tuesday's group\"\nnote \"Hello.\"")]);
+        let line = format!("{} --print", name.trim_end_matches(".play"));
+        assert!(run_in(&folder, &line).out.contains("Tuesday's group"), "{name}");
+        assert!(run_in(&folder, "practice 8 --print").out.contains("Practice 8 "), "{name}");
+    }
+    let folder = Folder::with(&[("practice/notes.txt", b"")]);
+    assert!(run_in(&folder, "practice --print").err.contains("this is a directory"));
+    let folder = Folder::with(&[("practice.play", b"expect safe"), ("8.play", b"expect safe")]);
+    assert_eq!(run_in(&folder, "run -q practice 8").out, "ok practice\nok 8\n");
+}
+
+#[test]
+fn a_wrong_number_is_refused_with_the_limit() {
+    for line in [
+        "practice soon",
+        "practice 1000000000000",
+        "practice 4 5",
+        "run practice 99999999999999999999999",
+    ] {
+        let ran = run(&words(line));
+        assert_eq!(ran.code, 2, "{line}");
+        assert!(ran.err.contains("a whole number of up to 12 digits"), "{line}: {}", ran.err);
+    }
+}
+
+#[test]
+fn a_lesson_can_be_named_by_its_number_wherever_it_can_be_named() {
+    for command in
+        ["plays {}", "run -q {}", "--print {}", "lessons --guide {}", "lessons --hand-out {}"]
+    {
+        let by_name = output(&command.replace("{}", "lessons/late-messages"));
+        for name in ["13", "lesson 13"] {
+            assert_eq!(output(&command.replace("{}", name)), by_name, "{command}");
+        }
+    }
+    assert_eq!(output("lessons --guide challenge 2"), output("lessons --guide split-vote"));
+    assert!(run(&words("lessons --guide 40")).err.contains("type a number from 1 to 22"));
+}
+
+#[test]
+fn the_help_lists_lesson_challenge_and_practice_before_the_options() {
+    let long_help = output("--help");
+    let first_screen: Vec<_> = long_help.lines().take(24).collect();
+    for command in ["lesson", "challenge", "practice"] {
+        let row = format!("  {command} ");
+        assert!(first_screen.iter().any(|line| line.starts_with(&row)), "{long_help}");
+        assert!(output("-h").lines().any(|line| line.starts_with(&row)), "{command}");
+        assert!(
+            output(&format!("{command} --help")).contains(&format!("Usage: granary-tui {command}"))
+        );
+    }
+    assert_eq!(output("lesson"), output("lessons"));
+    assert_eq!(output("challenge"), output("lessons"));
+}
+
+#[test]
+fn an_unknown_option_is_not_suggested_as_a_file() {
+    let seed = run(&words("run --seed 42")).err;
+    assert!(
+        seed.contains("--do \"seed 42; until leader\"") && !seed.contains("-- --seed"),
+        "{seed}"
+    );
+    assert_eq!(run(&["run", "--do", "seed 42; until leader"]).code, 0);
+    assert!(!run(&words("run --speed 2 figure-7")).err.contains("-- --speed"));
+    let folder = Folder::with(&[("--odd", b"tick")]);
+    assert!(run_in(&folder, "run --odd").err.contains("-- --odd"));
+}
+
+#[test]
+fn a_worksheet_has_the_assumptions_and_the_logs_and_its_key_has_the_answers() {
+    let play = parse_play(&problem_text(305)).expect("it is a play");
+    let sheet = output("lessons --hand-out practice 305");
+    assert!(sheet.lines().all(|line| line.chars().count() <= 80), "{sheet}");
+    assert!(sheet.contains("a new leader appends no no-op"), "{sheet}");
+    assert_eq!(sheet.matches("The servers at question").count(), 5, "{sheet}");
+    assert!(!sheet.contains("(lesson") && !sheet.contains("the second time"), "{sheet}");
+    let letters =
+        (1..).zip(questions(&play)).map(|(n, it)| format!("{n}{}", ANSWER_LETTERS[it.right]));
+    let key = format!("Answers: {}\n", letters.collect::<Vec<_>>().join(", "));
+    assert!(output("lessons --guide practice 305").ends_with(&key));
+}
+
+#[test]
+fn the_worksheet_of_lesson_9_shows_the_logs_at_each_question() {
+    let sheet = output("lessons --hand-out 9");
+    let rows: Vec<_> = sheet.lines().filter(|line| line.starts_with("     s1 ")).collect();
+    let wanted = [
+        "     s1  follower  4     0            1 x=1  2 x=2  3 x=3",
+        "     s1  follower  6     0            1 x=1  4 x=4  6 y=1",
+    ];
+    assert_eq!(rows, wanted, "{sheet}");
+}
+
+#[test]
+fn a_worksheet_wraps_wide_logs_and_shows_the_end_of_long_ones() {
+    let play = b"cluster 2; preset s1 log=[1x900 2:Owner=Grace]; preset s2 log=[1x3]\n\
+        ask \"Who can win?\" | *\"s1\" | \"s2\"; answer \"s1.\"";
+    let sheet = run_in(&Folder::with(&[("long.play", play)]), "lessons --hand-out long.play").out;
+    assert!(sheet.lines().all(|line| line.chars().count() <= 80), "{sheet}");
+    for text in ["last index", "#862 ", "#901", "2 Owner=Grace", "up to #861 are not shown"] {
+        assert!(sheet.contains(text), "{text}: {sheet}");
+    }
+}
