@@ -329,10 +329,10 @@ fn a_saved_run_can_be_opened_on_the_page() {
 #[test]
 fn course_progress_is_merged_with_that_of_other_tabs() {
     let mut tab = Tab::open("lessons/first-election");
-    tab.page.0.borrow_mut().course.0 = "figure-8 3/18\n".to_owned();
+    tab.page.0.borrow_mut().course.0 = "figure-8 3/19\n".to_owned();
     tab.press(&[PGDN]);
     let course = tab.page.0.borrow().course.0.clone();
-    assert!(course.contains("figure-8 3/18") && course.contains("first-election"), "{course}");
+    assert!(course.contains("figure-8 3/19") && course.contains("first-election"), "{course}");
 }
 
 #[test]

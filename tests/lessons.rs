@@ -17,6 +17,7 @@ use granary::session::{
 use granary::tui::terminal::course::CourseFile;
 use std::collections::BTreeSet;
 use std::fs;
+use std::mem::discriminant;
 
 /// The allowed number of notes, questions, answers and tasks.
 const TEXTS: std::ops::RangeInclusive<usize> = 10..=20;
@@ -39,6 +40,40 @@ const NOT_OF_THE_RUN: [&str; 4] = [
     "The paper recommends timeouts",
 ];
 
+/// The names in Figures 2 and 3 of the Raft paper, and two later ones, by the lesson that introduces them. A name that
+/// is also an ordinary word is listed with its neighbour.
+const PAPER_NAMES: [(&str, &[&str]); 11] = [
+    ("what-a-log-is-for", &["log", "state machine"]),
+    ("first-election", &["RequestVote", "term and candidateId", "voteGranted"]),
+    ("first-election", &["currentTerm", "votedFor", "Election Safety"]),
+    (
+        "when-is-a-write-done",
+        &[
+            "AppendEntries",
+            "term, leaderId and entries",
+            "leaderCommit",
+            "success",
+            "RPC",
+            "commitIndex",
+            "lastApplied",
+        ],
+    ),
+    ("crashes", &["persistent state", "volatile state"]),
+    (
+        "log-conflict-repair",
+        &["prevLogIndex", "prevLogTerm", "nextIndex", "matchIndex", "Log Matching"],
+    ),
+    ("who-may-win", &["lastLogIndex", "lastLogTerm", "Leader Completeness"]),
+    ("figure-7", &["Leader Append-Only"]),
+    ("figure-8", &["State Machine Safety"]),
+    ("reading", &["linearizable"]),
+    ("snapshots", &["InstallSnapshot"]),
+];
+
+/// How many texts each lesson has in the progress files of releases up to 0.1.12.
+const EARLIER_TEXT_COUNTS: [usize; 22] =
+    [17, 16, 15, 13, 14, 17, 14, 16, 15, 13, 18, 15, 17, 13, 12, 13, 13, 12, 11, 13, 14, 11];
+
 #[derive(Clone, Copy)]
 struct Limit {
     characters: usize,
@@ -60,6 +95,38 @@ fn every_lesson_follows_the_authoring_rules() {
         let is_there =
             |(_, play): &(String, Play)| texts(play).any(|(_, text)| text.starts_with(beginning));
         assert!(plays.iter().any(is_there), "no lesson says {beginning:?}");
+    }
+}
+
+#[test]
+fn each_name_of_the_paper_first_appears_on_a_page_of_the_lesson_that_explains_it() {
+    for (wanted, names) in PAPER_NAMES {
+        for name in names {
+            // The quoted parts of a play include its choices, replies and hints.
+            let uses_name = |lesson: &&ShippedPlay| {
+                lesson.text.split('"').skip(1).step_by(2).any(|quoted| quoted.contains(name))
+            };
+            let first = LESSONS.iter().find(uses_name);
+            let first = first.unwrap_or_else(|| panic!("no lesson has {name}"));
+            assert_eq!(first.name, format!("lessons/{wanted}"), "{name}");
+            let play = first.play().expect("it is a play");
+            assert!(texts(&play).any(|(_, text)| text.contains(name)), "no page has {name}");
+        }
+    }
+}
+
+/// A preset entry sets a key such as `k2` to a value such as `t3`, and the Logs pane does not show that command.
+#[test]
+fn a_text_that_names_a_generated_key_says_what_writes_it() {
+    let is_generated =
+        |word: &str| word.strip_prefix('k').is_some_and(|it| it.parse::<u64>().is_ok());
+    for play in granary::session::all_shipped() {
+        for text in play.text.split('"').skip(1).step_by(2) {
+            for key in text.split(|it: char| !it.is_alphanumeric()).filter(|it| is_generated(it)) {
+                let explanation = format!("entry {} writes its term into the key {key}", &key[1..]);
+                assert!(text.contains(&explanation), "{}: {text}", play.name);
+            }
+        }
     }
 }
 
@@ -237,7 +304,7 @@ fn a_violation_of_each_authoring_rule_is_detected() {
 
 #[test]
 fn course_progress_has_one_line_per_lesson_and_keeps_unknown_lines() {
-    let text = "first-election 8/16 guesses=2,3 task=4\nof a later version\nreading 1/15\n\ntime 3/17 guesses=-,1\n";
+    let text = "first-election 8/19 guesses=2,3 task=4\nof a later version\nreading 1/15\n\ntime 3/17 guesses=-,1\n";
     let mut progress = CourseProgress::read(text);
     assert_eq!(progress.text(), text);
     let read = progress.of("lessons/first-election").expect("it was read").clone();
@@ -245,7 +312,7 @@ fn course_progress_has_one_line_per_lesson_and_keeps_unknown_lines() {
     assert_eq!(progress.of("lessons/figure-7"), None);
 
     let now = |told, guess, task| LessonProgress {
-        texts: Texts { told, all: 16 },
+        texts: Texts { told, all: 19 },
         guesses: vec![None, guess],
         task,
         as_server: None,
@@ -253,7 +320,7 @@ fn course_progress_has_one_line_per_lesson_and_keeps_unknown_lines() {
     progress.note("lessons/first-election", now(9, Some(0), None));
     progress.note("lessons/figure-7", now(1, None, None));
     progress.note("figure-7", now(1, None, None));
-    let wanted = text.replace("8/16 guesses=2,3", "9/16 guesses=2,1") + "figure-7 1/16\n";
+    let wanted = text.replace("8/19 guesses=2,3", "9/19 guesses=2,1") + "figure-7 1/19\n";
     assert_eq!(progress.text(), wanted);
     for line in [
         "time 3/17 guesses=0",
@@ -269,6 +336,57 @@ fn course_progress_has_one_line_per_lesson_and_keeps_unknown_lines() {
     let short = |play: &ShippedPlay| play.name.rsplit('/').next().expect("a name").to_owned();
     let names: BTreeSet<_> = LESSONS.iter().chain(CHALLENGES).map(short).collect();
     assert_eq!(names.len(), LESSONS.len() + CHALLENGES.len());
+}
+
+#[test]
+fn a_lesson_that_an_earlier_release_finished_stays_finished_when_it_is_begun_again() {
+    for (lesson, earlier_count) in LESSONS.iter().zip(EARLIER_TEXT_COUNTS) {
+        let count = texts(&lesson.play().expect("it is a play")).count();
+        // The last length is one that no release has had so far.
+        for saved_count in [earlier_count, count, 30] {
+            let line = format!("{} {saved_count}/{saved_count}", &lesson.name[8..]);
+            let mut progress = CourseProgress::read(&line);
+            // A saved session has its own copy of the lesson, with the earlier length.
+            for all in [count, earlier_count] {
+                progress.note(lesson.name, only_texts(1, all));
+                let Texts { told, all } = progress.of(lesson.name).expect("it was read").texts;
+                assert_eq!(told, all, "{line}");
+            }
+        }
+    }
+}
+
+#[test]
+fn progress_of_an_earlier_release_is_counted_in_the_present_texts() {
+    for (lesson, earlier_count) in LESSONS.iter().zip(EARLIER_TEXT_COUNTS) {
+        let count = texts(&lesson.play().expect("it is a play")).count();
+        for (earlier_told, told) in [(1, 1), (earlier_count - 1, count - 1)] {
+            let line = format!("{} {earlier_told}/{earlier_count}", &lesson.name[8..]);
+            let from_file = CourseProgress::read(&line);
+            assert_eq!(from_file.of(lesson.name), Some(&only_texts(told, count)), "{line}");
+            let mut from_session = CourseProgress::default();
+            from_session.note(lesson.name, only_texts(earlier_told, earlier_count));
+            assert_eq!(from_session, from_file, "{line}");
+        }
+    }
+}
+
+/// A released hand-in repeats the texts before its task. They may be reworded since, so only their kinds are compared.
+#[test]
+fn progress_of_an_earlier_release_resumes_at_the_same_note_question_or_answer() {
+    let kinds = |play: &Play| -> Vec<_> {
+        texts(play).map(|(statement, _)| discriminant(&statement.what)).collect()
+    };
+    for (lesson, earlier_count) in LESSONS.iter().zip(EARLIER_TEXT_COUNTS) {
+        let name = &lesson.name[8..];
+        let now = kinds(&lesson.play().expect("it is a play"));
+        let hand_in = read_play(&package_root().join(format!("tests/cli/hand-ins/{name}.play")));
+        for (number, kind) in (1..).zip(kinds(&hand_in)) {
+            let progress = CourseProgress::read(&format!("{name} {number}/{earlier_count}"));
+            let told = progress.of(lesson.name).expect("it was read").texts.told;
+            assert_eq!(now[told - 1], kind, "{name} {number}");
+        }
+    }
 }
 
 #[test]
@@ -316,6 +434,10 @@ fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
     file.note("lessons/reading", read(5));
     assert_eq!(fs::read(&path).expect("it is there"), b"\xff");
     assert_eq!(file.read().0, CourseProgress::default());
+}
+
+fn only_texts(told: usize, all: usize) -> LessonProgress {
+    LessonProgress { texts: Texts { told, all }, guesses: Vec::new(), task: None, as_server: None }
 }
 
 /// The plays in a folder of `assets`, with their paths.

@@ -65,10 +65,10 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await open(`${url}#lessons/figure-8`);
   await sees('a lesson opens from a file', 'An entry is on three of the five servers.');
   await press('PageDown');
-  await sees('a key goes on in it', '1 of 18');
+  await sees('a key goes on in it', '1 of 19');
   if (figures) console.log(await figures());
   await loadAgain();
-  await sees('it is still there after loading again', '1 of 18');
+  await sees('it is still there after loading again', '1 of 19');
   await clickOn('? help');
   await sees('a click on a key presses it', 'type to search');
   await press('Escape');

@@ -134,7 +134,7 @@ fn it_is_absent_where_it_would_be_in_the_way() {
     after(5, "tick 20").keys("space +").sees("─ Now ─").keys("+").misses("─ Now ─");
     after(9, "tick 20").sized(60, 20).misses("─ Now ─");
     let mut lesson = TestWindow::shipped("lessons/first-election");
-    for _ in 0..15 {
+    for _ in 0..18 {
         lesson.keys("PgDn").misses("─ Now ─");
     }
 }

@@ -1,11 +1,11 @@
 //! Parses and formats a student's saved progress in the course, with one line per lesson.
 //!
 //! ```text
-//! first-election 8/16 guesses=2,3 task=4
+//! first-election 8/19 guesses=2,3 task=4
 //! be-a-server 4/13 right=5/7
 //! ```
 //!
-//! In the first lesson, the student read 8 of 16 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
+//! In the first lesson, the student read 8 of 19 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
 //! task in 4 actions. In the second, 5 of 7 role-play answers were right. Unknown lines are preserved for other
 //! versions of the program. Without saved progress, every lesson simply begins at its first text.
 //!
@@ -27,6 +27,20 @@ pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The most questions that are asked again.
 const REVIEW_MAX: usize = 5;
+
+/// The lessons that are longer than in an earlier release. Each row has the lesson's short name, its earlier number of
+/// texts, and the ascending numbers, as the lesson counts now, of the texts that it lacked.
+const ADDED_TEXTS: &[(&str, usize, &[usize])] = &[
+    ("what-a-log-is-for", 17, &[12]),
+    ("first-election", 16, &[8, 12, 13]),
+    ("when-is-a-write-done", 14, &[3, 4, 12, 13, 15]),
+    ("crashes", 17, &[8]),
+    ("log-conflict-repair", 16, &[6, 15, 16]),
+    ("who-may-win", 15, &[8, 12]),
+    ("figure-7", 13, &[12]),
+    ("figure-8", 18, &[14]),
+    ("reading", 12, &[8]),
+];
 
 /// Progress in all lessons and challenges.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -96,13 +110,13 @@ impl CourseProgress {
         let Some(lesson) = course().find(|lesson| lesson.name == name) else {
             return;
         };
+        // A saved session has its own copy of the lesson, which may be from an earlier release.
+        progress.texts = renumbered(lesson, progress.texts);
         if let Some(saved) = self.of(name) {
             progress.task = progress.task.or(saved.task);
             progress.as_server = progress.as_server.or(saved.as_server);
             // A finished lesson stays finished when it is begun again.
-            let was_finished = saved.texts.told == saved.texts.all;
-            let has_same_length = saved.texts.all == progress.texts.all;
-            if was_finished && has_same_length {
+            if saved.texts.told == saved.texts.all {
                 progress.texts = saved.texts;
             }
             progress.guesses.resize(progress.guesses.len().max(saved.guesses.len()), None);
@@ -162,6 +176,21 @@ fn course() -> impl Iterator<Item = &'static ShippedPlay> {
     LESSONS.iter().chain(CHALLENGES)
 }
 
+/// Converts a position in an earlier, shorter version of the lesson to the position of the same text now.
+fn renumbered(lesson: &ShippedPlay, texts: Texts) -> Texts {
+    let row = ADDED_TEXTS.iter().find(|(name, earlier_count, _)| {
+        *name == short_name(lesson) && *earlier_count == texts.all
+    });
+    let Some((_, _, added)) = row else { return texts };
+    let mut told = texts.told;
+    for number in *added {
+        if *number <= told {
+            told = told.saturating_add(1);
+        }
+    }
+    Texts { told, all: texts.all + added.len() }
+}
+
 /// The index of each question among the statements, and its right answer.
 fn questions(play: &Play) -> Vec<(usize, usize)> {
     let mut questions = Vec::new();
@@ -219,6 +248,7 @@ fn parse_line(line: &str) -> Option<(&'static ShippedPlay, LessonProgress)> {
     if format_line(lesson, &progress) != line {
         return None;
     }
+    progress.texts = renumbered(lesson, progress.texts);
     Some((lesson, progress))
 }
 

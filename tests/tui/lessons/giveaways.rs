@@ -28,7 +28,7 @@ fn an_earlier_ok_does_not_stand_above_a_question() {
 #[test]
 fn the_size_of_a_majority_is_not_shown_until_the_answer() {
     at_text("lecture", 14).sees("x=3 at s3  waits").misses("needs 3");
-    for number in 4..=8 {
+    for number in 4..=9 {
         at_text("lessons/first-election", number).sees("▮").misses("▯").misses("needs 3");
     }
     at_text("lessons/more-than-half-of-all", 10).sees("▮▮▯");
@@ -173,7 +173,7 @@ fn replies_in_flight_do_not_answer_a_question() {
 
 #[test]
 fn a_heartbeat_is_not_said_to_refill_a_timer_that_it_may_shorten() {
-    at_text("lessons/first-election", 11).sees("restarts").sees("random").misses("refills");
+    at_text("lessons/first-election", 14).sees("restarts").sees("random").misses("refills");
     at_text("lecture", 13).sees("restarts").misses("refills");
 }
 

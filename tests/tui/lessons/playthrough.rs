@@ -360,12 +360,12 @@ fn the_text_stays_in_place_while_the_play_advances() {
         let mut window = TestWindow::shipped("lessons/first-election").sized(size.0, size.1);
         window.keys("PgDn PgDn");
         // To a text, to a question, and to the first text with another pane below it.
-        for (number, key) in [(3, "b"), (5, "PgDn"), (11, "PgDn")] {
+        for (number, key) in [(3, "b"), (5, "PgDn"), (14, "PgDn")] {
             window.press_until("PgDn", |it| {
                 it.app.simulation.texts().expect("it has texts").told >= number
             });
             let before = window.layout();
-            window.press_and_step(key, 3).sees(&format!("{number} of 16"));
+            window.press_and_step(key, 3).sees(&format!("{number} of 19"));
             assert!(window.app.simulation.is_telling(), "{number}");
             let on_way = window.layout();
             window.finish_work();
@@ -532,7 +532,7 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
 #[test]
 fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     let mut window = TestWindow::of(5);
-    window.line("open lessons/first-election").keys("PgDn PgDn PgDn a PgDn PgDn").sees("5 of 16");
+    window.line("open lessons/first-election").keys("PgDn PgDn PgDn a PgDn PgDn").sees("5 of 19");
     let (name, read) = window.app.unsaved_progress.take().expect("it is to be written down");
     assert_eq!((name, read.guesses[0]), ("lessons/first-election", Some(0)));
     let told = read.texts.told;
@@ -545,7 +545,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
         .sees("Once more")
         .sees("Which server will be the first")
         .keys("Enter");
-    window.sees("2 First election").sees("its timer has the fewest ticks left").keys("b");
+    window.sees("2 First election").sees("s5, whose timer shows 3").keys("b");
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
     let number = window.app.simulation.texts().expect("it has texts").told;
@@ -554,8 +554,16 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
         guard.count();
         window.sees("back at the ");
     }
-    window.keys("PgDn PgDn PgDn").sees("3 of 16");
+    window.keys("PgDn PgDn PgDn").sees("3 of 19");
     assert!(number >= 3);
+}
+
+#[test]
+fn a_lesson_that_has_gained_texts_resumes_at_the_text_where_it_was_left() {
+    let mut window = TestWindow::of(5);
+    window.app.ui.preferences.course.progress = CourseProgress::read("first-election 11/16\n");
+    window.keys("L 2").sees("14 of 19").keys("Enter").sees("resumed at 14 of 19");
+    assert_reads(&mut window, "Every 3 ticks, s5 sends a heartbeat");
 }
 
 #[test]
@@ -564,13 +572,13 @@ fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     // The first question of this lesson is answered only some texts later.
     window.line("open lessons/log-conflict-repair");
     let mut guard = LoopGuard::new("the text");
-    while window.app.simulation.texts().expect("it has texts").told < 9 {
+    while window.app.simulation.texts().expect("it has texts").told < 10 {
         guard.count();
         let is_question = matches!(window.app.simulation.page(), Some(Page::Question(_)));
         window.keys(if is_question { "a" } else { "PgDn" });
     }
     window.line("open figure-8").keys("L / conflict Enter Enter");
-    window.sees("resumed at 9 of ");
+    window.sees("resumed at 10 of ");
     window.press_until("PgDn", |it| matches!(it.app.simulation.page(), Some(Page::Reply(_))));
     assert_reads(
         &mut window,

@@ -57,7 +57,7 @@ fn returning_to_a_play_does_not_repeat_the_users_actions() {
     let mut window = TestWindow::shipped("lessons/figure-8");
     window.keys("PgDn PgDn 1 x s s PgDn").sees("PAUSED").misses("IN PAST");
     window.misses("O without it").keys("s").sees("5 of 5 connected");
-    window.keys("PgDn PgDn").sees("3 of 18");
+    window.keys("PgDn PgDn").sees("3 of 19");
 }
 
 #[test]
