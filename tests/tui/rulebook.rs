@@ -2,6 +2,7 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::first_task;
+use granary::session::CHALLENGES;
 
 #[test]
 fn the_rulebook_opens_on_the_rule_that_is_off() {
@@ -35,4 +36,24 @@ fn the_rule_list_does_not_open_on_the_answer_to_a_question() {
     let mut window = TestWindow::playing(play);
     assert!(window.keys("PgDn PgDn").is_at_question());
     window.keys("!").sees("Begin with these").misses("commit-own-term-only");
+}
+
+#[test]
+fn after_a_right_claim_the_rule_list_offers_to_switch_off_the_named_rule() {
+    let mut impossible_count = 0;
+    for challenge in CHALLENGES {
+        let mut lines = challenge.text.lines();
+        let Some(rule) = lines.find_map(|line| line.strip_prefix("solve: break ")) else {
+            continue;
+        };
+        impossible_count += 1;
+        let mut window = first_task(challenge.name);
+        // Before the claim, the rule must stay on.
+        window.keys("!").misses("switch off").keys("Esc");
+        window.keys("0").sees("Right: no path").keys("!");
+        window.sees(&format!("{rule} (")).sees("b  switch off").keys("b");
+        assert_eq!(window.status_line(), format!("{rule} is off; Esc returns to the task"));
+        window.keys("Esc").sees("Not yet").keys("!").sees("b  switch on");
+    }
+    assert!(impossible_count >= 3);
 }

@@ -4,6 +4,7 @@
 //! statement. The student's actions are ordinary actions, and each attempt is a branch of the history.
 
 use super::Student;
+use crate::raft::node::RuleName;
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::MessageNumber;
 use crate::session::SearchResult;
@@ -143,6 +144,9 @@ impl<'a> Attempt<'a> {
 
     /// How many more statements with this verb the current task allows; `u64::MAX` if there is no limit.
     pub(crate) fn times_left(&self, verb: &str) -> u64 {
+        if self.has_claimed_rightly() && matches!(verb, "break" | "mend") {
+            return u64::MAX;
+        }
         self.task.left(verb, &self.limited_actions(), self.node_count())
     }
 
@@ -308,6 +312,14 @@ impl<'a> Attempt<'a> {
 
     fn has_claimed_rightly(&self) -> bool {
         matches!(self.student.claim_about(self.goal), Some(ClaimVerdict::Right { .. }))
+    }
+
+    /// The rule that the student was told to switch off, after rightly calling the task impossible.
+    pub(crate) fn rule_to_break(&self) -> Option<RuleName> {
+        match self.student.claim_about(self.goal)? {
+            ClaimVerdict::Right { first: Action::SetRule(rule, _), .. } => Some(*rule),
+            _ => None,
+        }
     }
 
     /// Judges the "impossible" claim by the result of a search for the goal.

@@ -12,11 +12,16 @@ use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use crate::tui::view_model::{KeyResult, prose};
 use draw::{find_line, play_name, selected_rule};
 
-/// Opens the rule list, with the cursor on the first rule that is off, or else on one that the open play names.
+/// Opens the rule list, with the cursor on the rule that the task says to switch off. Failing that, the cursor is on the
+/// first rule that is off, or else on one that the open play names.
 pub(crate) fn open(app: &mut App) {
     app.ui.open_pane(Pane::Rules);
     let rules = app.simulation.view().rules();
-    let line = find_line(|rule| !rules.is_on(rule.name)).or_else(|| line_of_named_rule(app));
+    let rule_to_break = app.simulation.attempt().and_then(|attempt| attempt.rule_to_break());
+    let line = match rule_to_break {
+        Some(name) => find_line(|rule| rule.name == name),
+        None => find_line(|rule| !rules.is_on(rule.name)).or_else(|| line_of_named_rule(app)),
+    };
     // Line 0 is a heading.
     app.ui.pane_scroll_mut(Pane::Rules).cursor = line.unwrap_or(1);
 }
@@ -40,6 +45,9 @@ pub(crate) fn toggle_selected(app: &mut App) -> KeyResult {
     app.check_idle()?;
     let status = if switches_on {
         format!("{rule} is on again")
+    } else if app.simulation.attempt().is_some() {
+        // Enter would leave the task, and show how it is solved.
+        format!("{rule} is off; Esc returns to the task")
     } else if shipped_play(&play_name(rule)).is_some() {
         format!("{rule} is off; Enter opens a run in which that matters")
     } else {
