@@ -15,8 +15,8 @@ use ratatui::text::Line;
 /// replies to all wrong answers, in the longest form that fits.
 pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     // The presenter view has no margins, so add the width that a sheet subtracts for them.
-    let width = area.width.saturating_add(MARGINS);
-    let to_lines = |rows| all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, width);
+    let area = Rect { width: area.width.saturating_add(MARGINS), ..area };
+    let to_lines = |rows| all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, area);
     for rows in lesson::draw::audience_vote_rows(view).into_iter().flatten() {
         let lines = to_lines(rows);
         let nonblank_lines = lines.iter().filter(|line| line.width() > 0).count();

@@ -319,10 +319,7 @@ fn a_quickly_repeated_key_skips_no_question_or_task() {
     window.keys("PgDn").hold("PgDn", 2, 300).sees("Make s2 lead.").sees("Not yet: ");
     assert_eq!(window.status_line(), "your turn: press n again to see how it is done");
     window.keys("PgDn").sees("s2 leads.");
-    assert_reads(
-        &mut window,
-        "One way to do it: press 2 then t (elect s2), space (wait). s2 leads.",
-    );
+    assert_reads(&mut window, "One way to do it: press 2 then t (elect s2) space (wait) s2 leads.");
 }
 
 #[test]

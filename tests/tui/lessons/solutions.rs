@@ -2,31 +2,31 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{assert_reads, first_task};
+use crate::support::window::lessons::{assert_reads, at_task, first_task, reading_text};
+use granary::play::statement::Instruction;
 use granary::session::{CHALLENGES, LESSONS, Page, TaskState};
 use granary::tui::input::Key;
 
 /// More ticks than any solution waits, and more presses than any lesson has texts.
 const PATIENCE: usize = 300;
 
-/// Asks for the solution of the current task, and returns it as it is shown.
+/// Asks for the solution of the current task, and returns it with a step on each line.
 fn ask_for_solution(window: &mut TestWindow) -> String {
     window.keys("PgDn PgDn");
     // A solution that violates an invariant raises alarms on its way.
     window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
     window.sees("One way to do it: press");
     let (_, text) = window.app.ui.model.clone().expect("it is shown above the next text");
-    let steps = text.strip_prefix("One way to do it: press ").and_then(|it| it.strip_suffix('.'));
-    steps.expect("it is one sentence").to_owned()
+    text.strip_prefix("One way to do it: press\n").expect("the steps follow a heading").to_owned()
 }
 
 /// Does what a solution says, as a student would.
 fn follow(window: &mut TestWindow, solution: &str) {
-    let steps = solution.strip_suffix(", and Enter at each alarm");
+    let steps = solution.strip_suffix("\nand Enter at each alarm");
     let close_alarms = |window: &mut TestWindow| {
         window.press_until("Enter", |it| steps.is_none() || it.app.ui.alarm.is_none());
     };
-    for step in steps.unwrap_or(solution).split(", ") {
+    for step in steps.unwrap_or(solution).lines() {
         let keys = &step.split(" (").next().unwrap_or(step).replace(" then ", " ");
         if let Some(tick) = keys.strip_prefix("space at tick ") {
             let mut guard = LoopGuard::new("the target tick");
@@ -116,16 +116,78 @@ fn the_shown_keys_solve_every_shipped_task() {
     assert_eq!(typed_verbs, ["set", "cut", "break"]);
 }
 
+/// Opens the page below each solution of the lessons and the challenges.
+fn pages_with_solutions() -> Vec<(TestWindow, String)> {
+    let mut pages = Vec::new();
+    for play in LESSONS.iter().chain(CHALLENGES) {
+        let statements = play.play().expect("it is a play").statements;
+        for (position, statement) in statements.iter().enumerate() {
+            if matches!(statement.what, Instruction::Goal(..)) {
+                let mut window = at_task(play.name, position);
+                let solution = ask_for_solution(&mut window);
+                pages.push((window, solution));
+            }
+        }
+    }
+    pages
+}
+
+#[test]
+fn every_solution_fits_above_its_page_and_no_step_is_split() {
+    let mut faults = Vec::new();
+    for (mut window, solution) in pages_with_solutions() {
+        for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+            window = window.sized(width, height);
+            let shown = window.shown();
+            let is_whole = solution.lines().all(|step| shown.contains(step));
+            if !is_whole || reading_text(&mut window).ends_with("Down more") {
+                faults.push(shown);
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+#[test]
+fn each_step_of_a_solution_has_a_line() {
+    for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+        let mut window = first_task("lessons/log-conflict-repair").sized(width, height);
+        let solution = ask_for_solution(&mut window);
+        assert!(solution.lines().count() > 5, "{solution}");
+        let (_, heading_y) = window.position_of("One way to do it");
+        let shown = window.shown();
+        let lines = shown.lines().skip(usize::from(heading_y) + 1);
+        for (step, line) in solution.lines().zip(lines) {
+            let is_alone = |cell: &str| cell.trim_matches([' ', '▌']) == step;
+            assert!(line.split('│').any(is_alone), "{step}\n{shown}");
+        }
+    }
+}
+
+#[test]
+fn the_projector_shows_a_long_solution_and_its_page() {
+    let mut window = first_task("lessons/log-conflict-repair");
+    let solution = ask_for_solution(&mut window);
+    window.keys("V").sees("To remember");
+    for step in solution.lines() {
+        window.sees(step);
+    }
+}
+
 #[test]
 fn a_teachers_solution_is_shown_as_keys_too() {
     for (task, solution) in [
         (
             "goal s2 role=down and s1 kv.x=1 \"Go.\"\nsolve: submit set x 1\nsolve: settle\nsolve: crash s2",
-            "c then x=1 then Enter (write), s twice (wait), 2 then x (crash s2)",
+            "c then x=1 then Enter (write)\ns twice (wait)\n2 then x (crash s2)",
         ),
         (
             "goal leaders >= 2 \"Go.\"\nsolve: partition s1 | s2 s3\nsolve: elect s3\nsolve: flush",
-            "p then 1|23 then Enter (split), 3 then t (elect s3), space (wait)",
+            "p then 1|23 then Enter (split)\n3 then t (elect s3)\nspace (wait)",
+        ),
+        (
+            "goal s1 len=3 \"Go.\"\nsolve: submit s1 set x 1\nsolve: submit s1 set y 2",
+            "c then x=1 y=2 then Enter (write)",
         ),
         // The task allows only this form of the statement, which the key `c` does not produce.
         (

@@ -100,7 +100,9 @@ fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
         && let Some((solution_position, solution)) = &view.ui.model
         && *solution_position == position
     {
-        rows.push(SheetRow::Text(words::escaped(solution)));
+        let mut lines = solution.lines().map(words::escaped);
+        rows.extend(lines.next().map(SheetRow::Text));
+        rows.push(SheetRow::Steps(lines.collect()));
         rows.push(SheetRow::blank());
     }
     rows.extend(rows_of_page(view, page));

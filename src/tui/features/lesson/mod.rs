@@ -21,7 +21,7 @@ use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, prose};
-use solution::solution_keys;
+use solution::solution_steps;
 
 /// The message at the end of a play.
 pub const AT_END: &str = "this is the end of the play: R goes back, L lists more";
@@ -144,12 +144,13 @@ fn start_playing_to_next_text(app: &mut App) {
     }
 }
 
-/// Describes the play's own solution to the task. `None` if there is none, or if the user's solution is the same.
+/// Describes the play's own solution to the task: a line of introduction, and then a line for each step, if they are
+/// shown. `None` if there is no solution, or if the user's is the same.
 fn describe_solution(app: &App, attempt: &Attempt<'_>) -> Option<String> {
     attempt.solution_to_show()?;
-    let keys = solution_keys(&app.simulation)?;
+    let steps = solution_steps(&app.simulation)?.join("\n");
     if !attempt.is_done() {
-        return Some(format!("One way to do it: press {keys}."));
+        return Some(format!("One way to do it: press\n{steps}"));
     }
     let writes = attempt.solution_writes();
     if attempt.resembles_solution() && !writes.is_empty() {
@@ -160,7 +161,7 @@ fn describe_solution(app: &App, attempt: &Attempt<'_>) -> Option<String> {
     Some(if is_last_page_next {
         "Your way works too. This page shows the story's own solution, not your cluster.".to_owned()
     } else {
-        format!("Your way works too. The story goes on from its own solution, not yours: {keys}.")
+        format!("Your way works too. The story goes on from its own solution, not yours:\n{steps}")
     })
 }
 
@@ -171,6 +172,8 @@ fn show_solution(app: &mut App, solution: String, is_solved_differently: bool) {
     }
     if let Some(next_text_position) = app.simulation.page().and_then(Page::animation_target) {
         app.ui.model = Some((next_text_position, solution));
+    } else if let Some((introduction, steps)) = solution.split_once('\n') {
+        app.ui.say(format!("{introduction} {}.", steps.replace('\n', ", ")));
     } else {
         app.ui.say(solution);
     }

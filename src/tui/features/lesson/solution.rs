@@ -18,6 +18,7 @@ use crate::sim::play::Run;
 use crate::sim::play::lesson::Task;
 use crate::sim::play::print::{action_text, statement_text};
 use crate::sim::play::statement::{Instruction, Statement};
+use crate::tui::parsers::first_word;
 
 /// The most ticks that one wait may take.
 const WAIT_TICKS_MAX: u64 = 500;
@@ -27,9 +28,9 @@ const TICK_KEYS_MAX: usize = 6;
 const REPETITIONS: [&str; TICK_KEYS_MAX - 1] =
     ["twice", "three times", "four times", "five times", "six times"];
 
-/// The keys that solve the current task from its start: `3 then x (crash s3), space (wait)`. They always select a
-/// server, because the selection may be different by the time that the student tries them.
-pub(super) fn solution_keys(simulation: &Simulation) -> Option<String> {
+/// The steps that solve the current task from its start, such as `3 then x (crash s3)`. They always select a server,
+/// because the selection may be different by the time that the student tries them.
+pub(super) fn solution_steps(simulation: &Simulation) -> Option<Vec<String>> {
     let attempt = simulation.attempt()?;
     let task = &attempt.task;
     let (open, _) = simulation.play()?;
@@ -41,12 +42,42 @@ pub(super) fn solution_keys(simulation: &Simulation) -> Option<String> {
     }
     let start = simulation.history().run_at(attempt.start()).ok()?;
     let all_typed = || solution.iter().map(prompt_keys).collect();
-    let mut steps = try_keys(task, &solution, start).unwrap_or_else(all_typed);
+    let mut steps = try_keys(task, &with_writes_joined(task, &solution), start.clone())
+        .or_else(|| try_keys(task, &solution, start))
+        .unwrap_or_else(all_typed);
     // A student may switch a rule off only after claiming that the task is impossible.
     if task.needs_break {
         steps.insert(0, "0 (impossible)".to_owned());
     }
-    Some(steps.join(", "))
+    Some(steps)
+}
+
+/// Joins consecutive writes to the same server, because one prompt takes them all.
+fn with_writes_joined(task: &Task<'_>, solution: &[Statement]) -> Vec<Statement> {
+    let write_of = |statement: &Statement| match statement.what.action()? {
+        action if restricts_arguments(task, action) => None,
+        Action::Submit(target, write @ Request::Set { .. }) if assignment(write).is_some() => {
+            Some((*target, write.clone()))
+        }
+        _ => None,
+    };
+    let target_of = |statement: &Statement| write_of(statement).map(|(target, _)| target);
+    let is_joinable = |first: &Statement, second: &Statement| {
+        target_of(first).is_some() && target_of(first) == target_of(second)
+    };
+    let mut joined = Vec::new();
+    for statements in solution.chunk_by(is_joinable) {
+        let mut statement = statements[0].clone();
+        if statements.len() > 1
+            && let Some(target) = target_of(&statement)
+        {
+            let writes = statements.iter().filter_map(write_of).map(|(_, write)| write);
+            let request = Request::Together(writes.collect());
+            statement.what = Instruction::act(Action::Submit(target, request));
+        }
+        joined.push(statement);
+    }
+    joined
 }
 
 fn prompt_keys(statement: &Statement) -> String {
@@ -78,8 +109,8 @@ fn try_keys(task: &Task<'_>, solution: &[Statement], mut run: Run) -> Option<Vec
                     _ => (prompt_keys(statement), instruction.clone()),
                 };
                 run.execute(&effect, &mut EventBuffer::default()).ok()?;
-                steps.extend(wait_keys(last_action_at, now));
-                steps.push(keys);
+                steps.extend(wait_steps(last_action_at, now));
+                steps.extend(keys.lines().map(str::to_owned));
                 last_action_at = run.view().now().0;
             }
         }
@@ -130,17 +161,17 @@ fn is_idle_traffic(envelope: &Envelope, view: ClusterView<'_>) -> bool {
     }
 }
 
-/// The keys that advance the clock from one tick to another. `None` if these are the same.
-fn wait_keys(from: u64, to: u64) -> Option<String> {
-    match usize::try_from(to - from).ok()? {
-        0 => None,
-        1 => Some("s (wait)".to_owned()),
-        count @ 2..=TICK_KEYS_MAX => Some(format!("s {} (wait)", REPETITIONS[count - 2])),
-        _ => Some(format!("space (wait), space at tick {to} (pause)")),
+/// The steps that advance the clock from one tick to another.
+fn wait_steps(from: u64, to: u64) -> Vec<String> {
+    match usize::try_from(to - from) {
+        Ok(0) => Vec::new(),
+        Ok(1) => vec!["s (wait)".to_owned()],
+        Ok(count @ 2..=TICK_KEYS_MAX) => vec![format!("s {} (wait)", REPETITIONS[count - 2])],
+        _ => vec!["space (wait)".to_owned(), format!("space at tick {to} (pause)")],
     }
 }
 
-/// The keys for an action, with the action that they really perform. `None` if it has to be typed.
+/// The keys for an action, a step on each line, with the action that they really perform. `None` if it has to be typed.
 fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> {
     let press_on = |selector: &NodeSelector, key: &str| {
         let servers = match selector {
@@ -148,9 +179,13 @@ fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> 
             NodeSelector::Leader => vec![view.leader()?],
             NodeSelector::All | NodeSelector::Live => return None,
         };
-        let keys: Vec<_> =
-            servers.iter().map(|server| format!("{} then {key}", server.0)).collect();
-        Some(format!("{} ({})", keys.join(", "), action_text(action)))
+        if let [server] = servers[..] {
+            return Some(format!("{} then {key} ({})", server.0, action_text(action)));
+        }
+        let text = action_text(action);
+        let (verb, _) = first_word(&text);
+        let step = |server: &NodeId| format!("{} then {key} ({verb} {server})", server.0);
+        Some(servers.iter().map(step).collect::<Vec<_>>().join("\n"))
     };
     let keys = match action {
         Action::Node(servers, NodeAction::Elect) => press_on(servers, "t")?,
@@ -201,8 +236,12 @@ fn request_keys(target: RequestTarget, request: &Request, view: ClusterView<'_>)
         };
         return Some(format!("{} then A and choose \"{menu_line}\"", change.node.0));
     }
-    let Command::Set { key, value } = request.as_command()? else { return None };
-    let entry = format!("{}={}", plain_word(key)?, plain_word(value)?);
+    let entry = match request {
+        Request::Together(writes) => {
+            writes.iter().map(assignment).collect::<Option<Vec<_>>>()?.join(" ")
+        }
+        _ => assignment(request)?,
+    };
     let serial = request.serial().map(|serial| format!(" c{}:{}", serial.client, serial.number));
     let write = format!("c then {entry}{} then Enter (write)", serial.unwrap_or_default());
     // `c` writes to a leader, so the selection matters only if there are several leaders.
@@ -212,6 +251,12 @@ fn request_keys(target: RequestTarget, request: &Request, view: ClusterView<'_>)
         1 => Some(write),
         _ => Some(format!("{} then {write}", server.0)),
     }
+}
+
+/// A write as it is typed: `x=1`. `None` for any other request, and if it needs quotes.
+fn assignment(request: &Request) -> Option<String> {
+    let Command::Set { key, value } = request.as_command()? else { return None };
+    Some(format!("{}={}", plain_word(key)?, plain_word(value)?))
 }
 
 /// A key or a value, if it can be typed without quotes.

@@ -76,6 +76,8 @@ pub(crate) enum SheetRow {
     Bright(String),
     /// A paragraph of a play's text, with the phrases that point into the logs underlined. It may follow an answer's letter.
     Pointing { letter: Option<char>, text: PointingText },
+    /// Steps to follow, one per line. Short ones share a line if the sheet would otherwise not fit its area.
+    Steps(Vec<String>),
     /// The main point.
     Bold(String),
     /// The message that a task is done, in the most prominent style.
@@ -126,6 +128,7 @@ impl SheetRow {
             | Self::Success(text) => text,
             Self::Pointing { letter: Some(letter), text } => format!("{letter}: {}", text.plain),
             Self::Pointing { letter: None, text } => text.plain,
+            Self::Steps(steps) => steps.join("\n"),
             Self::Fact { name, value, remark } => format!("{name} {value} {remark}"),
             Self::Choice { letter, text, is_selected: true } => {
                 format!("{letter}, selected: {text}")

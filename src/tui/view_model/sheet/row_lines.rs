@@ -5,7 +5,7 @@ use crate::sim::play::pointing::PointingText;
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
-use crate::tui::toolkit::wrap::wrap;
+use crate::tui::toolkit::wrap::{wrap, wrap_hanging};
 use crate::tui::view_model::rpc_lines::rpc_lines;
 use crate::tui::view_model::words;
 use ratatui::layout::Rect;
@@ -22,8 +22,10 @@ const KEY_WIDTH: u16 = 9;
 /// Width of a fact's name, including its indent.
 const FACT_NAME_WIDTH: u16 = 17;
 const FACT_VALUE_WIDTH: u16 = 7;
+/// The indent of a step, and the further indent of its continuation.
+const STEP_INDENT: &str = "  ";
 
-/// The sheet's lines in an area. Blank lines between groups may be dropped to make it fit.
+/// The sheet's lines in an area. To make it fit, blank lines between groups may be dropped, and steps may share a line.
 pub fn lines(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<Line<'static>> {
     fitted_lines(sheet, theme, area).into_iter().map(|(_, line)| line).collect()
 }
@@ -34,28 +36,25 @@ pub(super) fn fitted_lines(
     theme: &Theme,
     area: Rect,
 ) -> Vec<(usize, Line<'static>)> {
-    let mut lines = lines_with_row_indexes(sheet, theme, area.width);
+    let mut lines = lines_with_row_indexes(sheet, theme, area);
     if lines.len() > usize::from(area.height) && !sheet.is_list() && !sheet.has_bar {
         lines.retain(|(_, line)| line.width() > 0);
     }
     lines
 }
 
-/// The sheet's lines, including the blank ones.
-pub(crate) fn all_lines(sheet: &Sheet, theme: &Theme, width: u16) -> Vec<Line<'static>> {
-    lines_with_row_indexes(sheet, theme, width).into_iter().map(|(_, line)| line).collect()
+/// The sheet's lines in an area, including the blank ones.
+pub(crate) fn all_lines(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<Line<'static>> {
+    lines_with_row_indexes(sheet, theme, area).into_iter().map(|(_, line)| line).collect()
 }
 
 /// The sheet's lines, each with the index of its row.
-fn lines_with_row_indexes(sheet: &Sheet, theme: &Theme, width: u16) -> Vec<(usize, Line<'static>)> {
-    let formatter = RowFormatter::new(sheet, theme, width);
-    let mut lines = Vec::with_capacity(sheet.rows.len());
-    for (index, row) in sheet.rows.iter().enumerate() {
-        for line in formatter.lines(row) {
-            lines.push((index, line));
-        }
-    }
-    lines
+fn lines_with_row_indexes(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<(usize, Line<'static>)> {
+    let mut formatter = RowFormatter::new(sheet, theme, area.width);
+    let lines = formatter.all_lines(&sheet.rows);
+    formatter.excess_lines = lines.len().saturating_sub(usize::from(area.height));
+    let has_steps = sheet.rows.iter().any(|row| matches!(row, SheetRow::Steps(_)));
+    if formatter.excess_lines > 0 && has_steps { formatter.all_lines(&sheet.rows) } else { lines }
 }
 
 struct RowFormatter<'a> {
@@ -65,6 +64,8 @@ struct RowFormatter<'a> {
     text_width: u16,
     /// Width of the column that holds the names of a list's items.
     name_width: u16,
+    /// How many lines should be saved by joining steps.
+    excess_lines: usize,
 }
 
 impl<'a> RowFormatter<'a> {
@@ -76,7 +77,23 @@ impl<'a> RowFormatter<'a> {
         let name_width_max = width * 2 / 3;
         let name_width = name_widths.max().unwrap_or(0).min(name_width_max);
         let margins = if sheet.has_bar { MARGINS_WITH_BAR } else { MARGINS };
-        Self { theme, width, text_width: width.saturating_sub(margins), name_width }
+        Self {
+            theme,
+            width,
+            text_width: width.saturating_sub(margins),
+            name_width,
+            excess_lines: 0,
+        }
+    }
+
+    fn all_lines(&self, rows: &[SheetRow]) -> Vec<(usize, Line<'static>)> {
+        let mut lines = Vec::with_capacity(rows.len());
+        for (index, row) in rows.iter().enumerate() {
+            for line in self.lines(row) {
+                lines.push((index, line));
+            }
+        }
+        lines
     }
 
     fn lines(&self, row: &SheetRow) -> Vec<Line<'static>> {
@@ -90,6 +107,7 @@ impl<'a> RowFormatter<'a> {
             SheetRow::Text(text) => paragraph(text, self.text_width, theme.text()),
             SheetRow::Bright(text) => paragraph(text, self.text_width, theme.loud()),
             SheetRow::Bold(text) => paragraph(text, self.text_width, theme.loud().bold()),
+            SheetRow::Steps(steps) => self.step_lines(steps),
             SheetRow::Success(text) => {
                 paragraph(&format!("{} {text}", theme.signs.yes), self.text_width, theme.ask())
             }
@@ -130,6 +148,24 @@ impl<'a> RowFormatter<'a> {
                 vec![self.impossible_line(sign, name, reason)]
             }
         }
+    }
+
+    /// Saves lines by joining the shortest neighbours first. A step is split only if it is longer than a line.
+    fn step_lines(&self, steps: &[String]) -> Vec<Line<'static>> {
+        let width = self.text_width.saturating_sub(columns(STEP_INDENT));
+        let mut texts = steps.to_vec();
+        for _ in 0..self.excess_lines {
+            let pairs = texts.windows(2).map(|pair| pair.join(", ")).enumerate();
+            match pairs.min_by_key(|(_, joined)| columns(joined)) {
+                Some((index, joined)) if columns(&joined) <= width => {
+                    texts[index] = joined;
+                    texts.remove(index + 1);
+                }
+                _ => break,
+            }
+        }
+        let lines = texts.iter().flat_map(|text| wrap_hanging(text, width, STEP_INDENT));
+        lines.map(|line| Line::styled(format!("{STEP_INDENT}{line}"), self.theme.text())).collect()
     }
 
     fn item_line(&self, sign: &str, name: &str, remark: &str, is_wrong: bool) -> Line<'static> {
