@@ -119,6 +119,121 @@ fn a_question_in_other_words_has_its_answer_first() {
     assert!(misses.is_empty(), "{misses:#?}");
 }
 
+/// Asserts that the first result of each question has this in its title, in the window and on the command line.
+#[track_caller]
+fn assert_first_results(cases: &[(&str, &str)]) {
+    let mut misses = Vec::new();
+    for (question, title) in cases {
+        let mut window = TestWindow::of(5);
+        window.keys("?").send(&Input::Paste((*question).to_owned()));
+        let printed = search_help(question, 1000);
+        if !selected_line(&mut window).contains(title) || !printed[1].contains(title) {
+            misses.push(format!("{question}: {}", printed[1]));
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+}
+
+#[test]
+fn a_question_how_to_do_something_gets_the_instructions_first() {
+    assert_first_results(&[
+        ("how do I split the network into two halves", "How do I split the network"),
+        ("how do I start the lessons over", "How do I start a lesson"),
+        ("how do I crash the leader", "How do I crash"),
+        ("how can I bring a crashed server back", "How do I crash or restart"),
+        ("how do I heal a partition", "and heal it"),
+        ("how do I force an election", "election by hand"),
+        ("how can I drop a message", "How do I drop"),
+        ("how to delay a message", "How do I drop, delay"),
+        ("how do I add a server to the cluster", "How do I add or remove"),
+        ("how do I remove a server", "How do I add or remove"),
+        ("how can I take a snapshot", "How do I take a snapshot"),
+        ("how do I read a value", "How do I write, read"),
+        ("how do I write a value to the log", "How do I write"),
+        ("how to isolate the leader", "How do I split the network"),
+        ("how can I switch off a rule", "How do I switch off"),
+        ("how do I cause a split vote", "How do I cause a split vote"),
+        ("how do I go back in time", "How do I go back"),
+        ("how can I save my run", "How do I save"),
+        ("how do I change the election timeout", "How do I change a timeout"),
+        ("how to turn on pre-vote", "How do I turn on pre-vote"),
+        ("how do I make a follower fall behind", "How do I split the network"),
+        ("how can I kill the leader during an election", "or restart a server"),
+        ("how to take a snapshot on a follower that is behind", "How do I take a snapshot"),
+        ("how can I duplicate a message", "or duplicate"),
+    ]);
+}
+
+#[test]
+fn a_question_how_to_do_something_in_raft_itself_still_gets_the_theory() {
+    assert_first_results(&[
+        ("how to choose the election timeout", "How long should the timeouts be"),
+        ("how to know that an entry is committed", "What does committed mean"),
+        ("how to prevent a disruptive server", "What is pre-vote"),
+        ("how to keep the log small", "What is a snapshot"),
+        ("how to find the leader as a client", "How does a client find"),
+        ("how to change several members at once", "Why not change several"),
+        ("how to avoid split brain", "Is that split brain"),
+        ("how to handle duplicate client requests", "and tries again"),
+        ("how to detect that the leader has failed", "When does an election start"),
+        ("how to commit entries from previous terms", "earlier terms"),
+    ]);
+}
+
+#[test]
+fn questions_about_a_lost_election_have_answers() {
+    assert_first_results(&[
+        ("does a candidate lower its term after losing", "lower its term"),
+        ("does the term go back when a candidate loses the election", "lower its term"),
+        ("does a defeated candidate return to its old term", "lower its term"),
+        ("is currentTerm decremented after a failed election", "lower its term"),
+        ("must a leader that steps down vote for the candidate", "steps down vote"),
+        ("does a deposed leader have to grant its vote", "steps down vote"),
+        ("can a leader step down and still refuse the vote", "steps down vote"),
+        ("does a higher term force a server to vote for the candidate", "steps down vote"),
+    ]);
+}
+
+#[test]
+fn a_question_about_the_order_of_work_has_an_answer() {
+    assert_first_results(&[
+        ("in which order should I implement Raft", "order should I implement"),
+        ("what should I implement first", "order should I implement"),
+        ("where do I start with my own raft implementation", "order should I implement"),
+        ("how do I implement raft step by step", "order should I implement"),
+        ("classic mistakes in each step", "An order of work"),
+    ]);
+}
+
+#[test]
+fn a_student_finds_the_practice_problems() {
+    let title = "How do I practise";
+    let questions = [
+        "practice",
+        "exam questions",
+        "how do I prepare for the exam",
+        "more exercises",
+        "quiz me",
+    ];
+    assert_first_results(&questions.map(|question| (question, title)));
+    assert!(search_help("worksheet", 1000).concat().contains(title));
+}
+
+#[test]
+fn the_rows_of_a_table_do_not_run_together() {
+    let glossary = search_help("glossary", 1000);
+    assert!(glossary[0].starts_with("Glossary"), "{glossary:#?}");
+    for word in ["alarm", "branch", "tick"] {
+        let start = format!("  {word}: ");
+        assert!(glossary.iter().any(|line| line.starts_with(&start)), "{glossary:#?}");
+    }
+    // A guess shows only the row that matches.
+    let guess = search_help("incarnation", 1000);
+    assert_eq!(guess[0], GUESS);
+    assert!(guess[2].contains("life: an incarnation"), "{guess:#?}");
+    assert!(!guess[2].contains("moment"), "{guess:#?}");
+}
+
 #[test]
 fn the_words_of_the_readme_and_of_upgrading_find_their_answers() {
     for (question, title) in [
@@ -271,6 +386,12 @@ fn the_steps_in_the_answers_work() {
     let setup = window.app.view().cluster.setup().clone();
     assert_eq!((setup.seed, setup.node.heartbeat_ticks), (7, 5));
 
+    TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
+
+    let mut window = TestWindow::of(5);
+    window.line("new set prevote on; set checkquorum on");
+    assert!(window.view().setup().node.prevote && window.view().setup().node.checkquorum);
+
     let mut window = TestWindow::of(5);
     window.keys("1 t s s s s i c x=1 Enter").line("until leader term>=2 max 99");
     window.keys("F c x=2 Enter H").line("tick 20");
@@ -422,6 +543,14 @@ fn what_the_answers_predict_happens() {
         (
             "still has an older value",
             "submit x=1; settle; isolate s2; submit x=2; settle; expect s1 kv.x=2; expect s2 kv.x=1; heal; settle; expect same kv",
+        ),
+        (
+            "keeps the term that it began",
+            "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect s2 term=2; expect s2 role=candidate",
+        ),
+        (
+            "can depose a leader and still be refused",
+            "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect s1 role=follower term=2; expect s2 votes={s2}",
         ),
         ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),

@@ -1,7 +1,7 @@
 //! Parses `assets/help-answers.txt`, which holds the help's answers and extra search phrases for sections of the
 //! manual. Each term of the Raft paper becomes an answer too.
 
-use super::intent::Intent;
+use super::intent::{Intent, RequestedAction};
 use super::paper_terms::{PaperTerm, TERMS};
 use super::sections::Section;
 use std::collections::BTreeMap;
@@ -96,6 +96,11 @@ fn parse_answers() -> Vec<Answer> {
 }
 
 impl Answer {
+    pub(super) fn has_instructions_for(&self, action: RequestedAction<'_>) -> bool {
+        self.suited_intent == Intent::UseProgram
+            && self.phrasings.iter().any(|phrasing| action.is_asked_by(phrasing))
+    }
+
     pub(super) fn text(&self, in_browser: bool) -> &str {
         if in_browser { &self.text_in_browser } else { &self.text }
     }

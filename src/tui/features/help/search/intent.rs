@@ -1,6 +1,7 @@
 //! Classifies a help search by its grammar: does it ask how to use the program, or how Raft works? Keywords alone
 //! cannot decide: compare `delay a message` with `what if a message is delayed`.
 
+use super::words::{canonical, keywords, stems};
 use crate::tui::parsers::is_one_of;
 
 /// Verbs that begin a request to do something, and rarely begin a Raft term.
@@ -14,17 +15,10 @@ const AFTER_VERBS: &str =
 const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will \
     would if explain isnt isn't arent aren't doesnt doesn't cant can't wont won't wouldnt wouldn't shouldnt shouldn't did has was \
     were after before during in on with without only both once since suppose";
-const HOW_TO_PHRASES: [&str; 9] = [
-    "how do i",
-    "how can i",
-    "how to",
-    "can i",
-    "i want",
-    "like to",
-    "a way to",
-    "which key",
-    "what key",
-];
+/// The phrases that ask for instructions most plainly.
+const HOW_DO_I: [&str; 3] = ["how do i", "how can i", "how to"];
+const OTHER_HOW_TO_PHRASES: [&str; 6] =
+    ["can i", "i want", "like to", "a way to", "which key", "what key"];
 const ABOUT_RAFT: [&str; 8] =
     ["why", "when", "what if", "what happens", "what causes", "how does", "how are", "should"];
 const ABOUT_PROGRAM: &str =
@@ -58,7 +52,8 @@ impl Intent {
             _ => false,
         };
         if is_imperative
-            || has_any(&HOW_TO_PHRASES)
+            || has_any(&HOW_DO_I)
+            || has_any(&OTHER_HOW_TO_PHRASES)
             || words.iter().any(|word| is_one_of(word, ABOUT_PROGRAM))
         {
             Self::UseProgram
@@ -68,6 +63,39 @@ impl Intent {
             Self::Unclear
         }
     }
+}
+
+/// What the user wants to do: `split` and `network` in `how do i split the network into two halves`.
+#[derive(Clone, Copy)]
+pub(super) struct RequestedAction<'a> {
+    verb: &'a str,
+    object: &'a str,
+}
+
+impl<'a> RequestedAction<'a> {
+    /// `None` unless the search begins with one of [`HOW_DO_I`].
+    pub(super) fn of(search: &'a str) -> Option<Self> {
+        let (verb, rest) = after_how_do_i(search)?.split_once(' ')?;
+        Some(Self { verb, object: keywords(rest).first()? })
+    }
+
+    /// Whether a phrasing begins with the same verb and object, apart from fillers such as `the`.
+    pub(super) fn is_asked_by(self, phrasing: &str) -> bool {
+        let mut words = after_how_do_i(phrasing).unwrap_or(phrasing).split(' ').map(stems);
+        if words.next() != Some(stems(self.verb)) {
+            return false;
+        }
+        let object = words.find(|word| !canonical(word).is_empty());
+        object.is_some_and(|object| canonical(&object) == canonical(&stems(self.object)))
+    }
+}
+
+/// The rest of a text that begins with one of [`HOW_DO_I`].
+fn after_how_do_i(text: &str) -> Option<&str> {
+    HOW_DO_I.iter().find_map(|phrase| {
+        let (start, rest) = text.split_at_checked(phrase.len())?;
+        rest.strip_prefix(' ').filter(|_| start.eq_ignore_ascii_case(phrase))
+    })
 }
 
 /// Replaces the example values in a request with general words, because the answer for `7 nodes` or `x=5` does not

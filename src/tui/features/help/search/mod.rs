@@ -34,6 +34,7 @@ use crate::tui::view_model::keymap::ResolvedKey;
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use paper_terms::{SECTIONS, TERMS, TermSearch};
 use ranking::{Results, Topic};
+use sections::Passage;
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
@@ -166,8 +167,11 @@ fn excerpt(topic: Topic, in_browser: bool) -> String {
             let dots = if passage > 0 { "... " } else { "" };
             let rest = &section.passages[passage..];
             let texts: Vec<_> = rest.iter().map(|passage| passage.text.trim()).collect();
-            // The lines of an example cannot be joined to a paragraph.
-            let count = 1 + rest[1..].iter().take_while(|next| !next.is_example).count();
+            // The lines of an example and the rows of a table cannot be joined to a paragraph.
+            let are_joined = |pair: &&[Passage]| {
+                !pair[0].is_table_row && !pair[1].is_table_row && !pair[1].is_example
+            };
+            let count = 1 + rest.windows(2).take_while(are_joined).count();
             (format!("{dots}{}", texts[..count].join(" ")), count < rest.len())
         }
     };

@@ -2,7 +2,7 @@
 
 use super::answers::{ANSWERS, Answer, section_phrasings};
 use super::index::{Index, Match};
-use super::intent::{Intent, without_examples};
+use super::intent::{Intent, RequestedAction, without_examples};
 use super::paper_terms::{Fit, TermSearch};
 use super::sections::{SECTIONS, Section};
 use super::words::{are_nearly_same, keywords};
@@ -23,6 +23,9 @@ const PASSAGE_COVERAGE_MIN: f32 = 0.6;
 const REFERENCE_FACTOR: f32 = 0.85;
 /// The weight of a text that does not match the intent of the search.
 const OTHER_INTENT_FACTOR: f32 = 0.65;
+/// The weight of instructions for the very action that follows "how do I". The theory often has more of a question's
+/// other words. It is not weakened instead, because it is the right answer to "how to avoid split brain".
+const INSTRUCTIONS_FACTOR: f32 = 1.6;
 /// The score of a term whose exact name was typed.
 const EXACT_TERM_SCORE: f32 = 1.45;
 /// The thresholds that an answer must reach to count as certain.
@@ -104,7 +107,7 @@ pub(super) fn find(search: &str, in_browser: bool) -> Results {
     LAST.with_borrow_mut(|last| {
         last.take_if(|(text, was_in_browser, _)| text != search || *was_in_browser != in_browser);
         let (.., results) = last.get_or_insert_with(|| {
-            (search.to_owned(), in_browser, split_by_certainty(&rank(search, in_browser)))
+            (search.to_owned(), in_browser, split_by_certainty(search, &rank(search, in_browser)))
         });
         results.clone()
     })
@@ -130,9 +133,9 @@ fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
 }
 
 /// Splits ranked candidates into those to show in full and those to offer by title.
-fn split_by_certainty(ranked: &[Candidate]) -> Results {
+fn split_by_certainty(search: &str, ranked: &[Candidate]) -> Results {
     let mut results = Results::default();
-    let is_best_certain = is_first_certain(ranked);
+    let is_best_certain = is_first_certain(search, ranked);
     for (position, candidate) in ranked.iter().enumerate() {
         if candidate.is_exact_term || (position == 0 && is_best_certain) {
             results.certain.push(candidate.topic);
@@ -148,7 +151,7 @@ fn split_by_certainty(ranked: &[Candidate]) -> Results {
     results
 }
 
-fn is_first_certain(ranked: &[Candidate]) -> bool {
+fn is_first_certain(search: &str, ranked: &[Candidate]) -> bool {
     let Some((best, others)) = ranked.split_first() else { return false };
     // Only another full answer counts as a rival. A section or a term with a close score usually says the same thing.
     let rival = others.iter().find(|other| other.is_full_answer());
@@ -161,7 +164,14 @@ fn is_first_certain(ranked: &[Candidate]) -> bool {
         && best.relevance.coverage >= CERTAIN.coverage
         && best.relevance.closeness >= CERTAIN.closeness
         && best.relevance.names_subject;
-    best.literal_words > 0 || (best.is_full_answer() && is_good && has_lead)
+    // A guess would show only one row of the table.
+    let is_named_table = match best.topic {
+        Topic::Section { section, .. } => {
+            section.is_table() && count_title_words(search, section.heading) > 0
+        }
+        Topic::Answer { .. } => false,
+    };
+    best.literal_words > 0 || is_named_table || (best.is_full_answer() && is_good && has_lead)
 }
 
 fn rate_answers(
@@ -171,6 +181,7 @@ fn rate_answers(
     in_browser: bool,
 ) -> Vec<Candidate> {
     let term_search = TermSearch::new(search);
+    let action = RequestedAction::of(search);
     let mut candidates = Vec::new();
     for (answer, &relevance) in ANSWERS.iter().zip(matches) {
         let text = answer.text(in_browser);
@@ -179,6 +190,9 @@ fn rate_answers(
         }
         let mut title = answer.phrasings[0];
         let mut score = relevance.score * intent_factor(intent, answer.suited_intent);
+        if action.is_some_and(|action| answer.has_instructions_for(action)) {
+            score *= INSTRUCTIONS_FACTOR;
+        }
         let mut literal_words = count_option_words(search, text);
         let mut is_exact_term = false;
         if literal_words > 0 {
@@ -213,6 +227,7 @@ fn rate_answers(
 
 fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candidate> {
     let is_about_code = search.split([' ', '?']).any(|word| is_one_of(word, CONTRIBUTORS_WORDS));
+    let action = RequestedAction::of(search);
     let mut matches = matches.iter().copied();
     let mut candidates = Vec::new();
     for section in SECTIONS.iter() {
@@ -230,6 +245,10 @@ fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candida
             continue;
         }
         relevance.score *= intent_factor(intent, Intent::UseProgram);
+        let mut phrasings = std::iter::once(&section.heading).chain(section_phrasings(section));
+        if action.is_some_and(|action| phrasings.any(|phrasing| action.is_asked_by(phrasing))) {
+            relevance.score *= INSTRUCTIONS_FACTOR;
+        }
         let mut literal_words = 0;
         if section_phrasings(section).is_empty() {
             relevance.score *= REFERENCE_FACTOR;
