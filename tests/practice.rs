@@ -4,7 +4,8 @@
 use crate::support::effort::is_long;
 use crate::support::practice::{problem_text, problems, questions};
 use granary::cluster::Setup;
-use granary::play::{Instruction, LogLiteral, Question};
+use granary::play::pointing::without_pointing;
+use granary::play::{Instruction, LogLiteral, Question, Statement};
 use granary::session::{BUDGET, NoObserver, Verdict, run_play};
 use std::collections::BTreeSet;
 
@@ -24,7 +25,7 @@ fn every_problem_passes_and_starts_from_logs_that_can_occur() {
 fn every_problem_has_five_questions_and_proves_each_answer() {
     for (number, play) in problems() {
         assert_eq!(questions(play).len(), 5, "{number}");
-        let is_proof = |pair: &&[granary::play::Statement]| {
+        let is_proof = |pair: &&[Statement]| {
             matches!(
                 (&pair[0].what, &pair[1].what),
                 (Instruction::Answer(_), Instruction::Expect(_))
@@ -109,4 +110,21 @@ fn a_number_gives_the_same_problem_on_every_machine() {
         texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
     );
     assert_eq!(crc32fast::hash(texts.as_bytes()), 0);
+}
+
+/// On paper, a leader without that entry in an earlier question would show that the entry can be lost.
+#[test]
+fn no_earlier_question_shows_a_winner_without_the_entry_of_the_last() {
+    for (number, play) in problems() {
+        let last = &questions(play)[4].text;
+        let (holders, _) = last.split_once(" have #").expect("it names the servers with the entry");
+        for statement in &play.statements {
+            let Some(text) = statement.what.words().map(|text| without_pointing(text)) else {
+                continue;
+            };
+            let Some((before, _)) = text.split_once(" wins term ") else { continue };
+            let winner = before.rsplit(' ').next().expect("it has a word");
+            assert!(holders.contains(winner), "{number}: {text} {last}");
+        }
+    }
 }

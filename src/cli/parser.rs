@@ -25,7 +25,7 @@ use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
 use granary::text::{visible, visible_bytes};
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 /// The commands whose names opened a user's play in earlier releases, and must still do so.
@@ -169,7 +169,7 @@ pub fn command() -> Command {
 pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     let mut args: Vec<_> = args.collect();
     if let Err(message) = join_play_names(&mut args) {
-        output::print_error(&message);
+        output::print_error(&format!("{message}. `granary-tui lessons` lists what you can open"));
         return Err(USAGE_ERROR);
     }
     insert_help_before_page(&mut args);
@@ -199,19 +199,14 @@ fn join_play_names(args: &mut Vec<OsString>) -> Result<(), String> {
     play_words::join_figure(args);
     let first = args.get(1).and_then(|arg| arg.to_str()).unwrap_or_default().to_owned();
     play_words::join_first_words(args)?;
-    match first.as_str() {
-        "run" | "grade" => {
-            play_words::join_numbered(args, |_, kind| sources::is_file(kind.as_ref()))
-        }
-        "plays" | "lessons" | "find" => play_words::join_numbered(args, is_valid),
-        _ if first.starts_with('-') => play_words::join_numbered(args, is_valid),
-        _ => {}
+    if first == "run" || first == "grade" {
+        // These commands take any number of files, so the words are separate only if both are files.
+        play_words::join_numbered(args, |_, kind| sources::is_file(kind.as_ref()));
+    } else if ["plays", "lessons", "find"].contains(&first.as_str()) || first.starts_with('-') {
+        // The first word may be the value of an option, as in `--at lesson 2`.
+        play_words::join_numbered(args, |args, _| Cli::try_parse_from(args).is_ok());
     }
     Ok(())
-}
-
-fn is_valid(args: &[OsString], _kind: &str) -> bool {
-    Cli::try_parse_from(args).is_ok()
 }
 
 /// Rewrites `granary-tui learn` as `granary-tui help learn`, unless a file or a play has the page's name.
@@ -316,7 +311,7 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
         _ => error.to_string(),
     };
     if is_error {
-        without_misleading_tip(&text, error).lines().for_each(output::print_error);
+        without_misleading_tip(&text, error, &args[1]).lines().for_each(output::print_error);
         if error.kind() == ErrorKind::MissingRequiredArgument && args[1] == "run" {
             output::print_error(&format!("`run` needs a play; {WINDOW_ADVICE}"));
         }
@@ -328,19 +323,16 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     SUCCESS
 }
 
-/// For an unknown option, clap suggests passing it as a value after `--`. That helps only if a file has that name.
-fn without_misleading_tip(text: &str, error: &clap::Error) -> String {
+/// For an unknown option, clap suggests passing it as a value after `--`. That helps only if a file has that name, or if
+/// the command takes a program's arguments or free text.
+fn without_misleading_tip(text: &str, error: &clap::Error, command: &OsStr) -> String {
     let option = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();
-    if error.kind() != ErrorKind::UnknownArgument || sources::is_file(option.as_ref()) {
+    if command == "drive" || command == "explain" || sources::is_file(option.as_ref()) {
         return text.to_owned();
     }
-    let takes_plays = text.contains(".play");
-    let lines =
-        text.lines().filter_map(|line| match line.trim_start().starts_with("tip: to pass") {
-            true if option == "--seed" && takes_plays => Some(SEED_TIP),
-            true if takes_plays => None,
-            _ => Some(line),
-        });
+    let better_tip = (command == "run" && option == "--seed").then_some(SEED_TIP);
+    let is_tip = |line: &str| line.trim_start().starts_with("tip: to pass");
+    let lines = text.lines().filter_map(|line| if is_tip(line) { better_tip } else { Some(line) });
     let mut lines: Vec<_> = lines.collect();
     lines.dedup_by(|line, previous| line.is_empty() && previous.is_empty());
     lines.join("\n")

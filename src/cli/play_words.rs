@@ -37,15 +37,12 @@ pub fn join_first_words(args: &mut Vec<OsString>) -> Result<(), String> {
         return Ok(());
     }
     let Some(name) = sources::built_in_name(&words.join(" ")) else { return Ok(()) };
-    let is_problem = words[0].to_lowercase().contains("practi");
-    let advice = if is_problem { "" } else { ". `granary-tui lessons` lists them all" };
-    let name = name.map_err(|error| format!("{error}{advice}"))?;
-    args.splice(1..=word_count, [name.into()]);
+    args.splice(1..=word_count, [name?.into()]);
     Ok(())
 }
 
-/// Rewrites `run lesson 2` as `run "lesson 2"`, wherever such a pair stands. `are_separate` is asked about a pair whose
-/// number is also the name of a file, and gets the first word.
+/// Rewrites `run lesson 2` as `run "lesson 2"`, wherever such a pair stands. If the number is also the name of a file,
+/// `are_separate` gets the arguments and the first word, and decides whether to keep two arguments.
 pub fn join_numbered(args: &mut Vec<OsString>, are_separate: impl Fn(&[OsString], &str) -> bool) {
     let mut index = 1;
     while let Some([kind, number]) = args.get(index..index + 2) {

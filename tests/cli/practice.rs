@@ -63,12 +63,25 @@ fn a_wrong_number_is_refused_with_the_limit() {
         "practice soon",
         "practice 1000000000000",
         "practice 4 5",
+        "practice 4.5",
         "run practice 99999999999999999999999",
     ] {
         let ran = run(&words(line));
         assert_eq!(ran.code, 2, "{line}");
         assert!(ran.err.contains("a whole number of up to 12 digits"), "{line}: {}", ran.err);
     }
+}
+
+#[test]
+fn a_missing_file_is_not_taken_for_a_problem_or_a_lesson() {
+    for line in
+        ["run practice/3", "run practice_3", "run practice3", "practice 41.play", "lesson -- 1"]
+    {
+        let ran = run(&words(line));
+        assert_eq!((ran.code, ran.out.contains("ok ")), (2, false), "{line}: {}", ran.out);
+    }
+    let graded = run(&words("grade challenge 1 2")).out;
+    assert!(graded.contains("there is no file"), "{graded}");
 }
 
 #[test]
@@ -109,7 +122,11 @@ fn an_unknown_option_is_not_suggested_as_a_file() {
         "{seed}"
     );
     assert_eq!(run(&["run", "--do", "seed 42; until leader"]).code, 0);
-    assert!(!run(&words("run --speed 2 figure-7")).err.contains("-- --speed"));
+    for line in
+        ["run --speed 2 figure-7", "plays --seed 4", "lesson --print 1", "grade --seed 4 a b"]
+    {
+        assert!(!run(&words(line)).err.contains("tip:"), "{line}");
+    }
     let folder = Folder::with(&[("--odd", b"tick")]);
     assert!(run_in(&folder, "run --odd").err.contains("-- --odd"));
 }
@@ -119,7 +136,7 @@ fn a_worksheet_has_the_assumptions_and_the_logs_and_its_key_has_the_answers() {
     let play = parse_play(&problem_text(305)).expect("it is a play");
     let sheet = output("lessons --hand-out practice 305");
     assert!(sheet.lines().all(|line| line.chars().count() <= 80), "{sheet}");
-    assert!(sheet.contains("a new leader appends no no-op"), "{sheet}");
+    assert!(sheet.contains("Figure 2 of the Raft paper"), "{sheet}");
     assert_eq!(sheet.matches("The servers at question").count(), 5, "{sheet}");
     assert!(!sheet.contains("(lesson") && !sheet.contains("the second time"), "{sheet}");
     let letters =
@@ -137,6 +154,13 @@ fn the_worksheet_of_lesson_9_shows_the_logs_at_each_question() {
         "     s1  follower  6     0            1 x=1  4 x=4  6 y=1",
     ];
     assert_eq!(rows, wanted, "{sheet}");
+}
+
+#[test]
+fn every_worksheet_fits_80_columns_and_has_no_generated_keys() {
+    let sheets = output("lessons --hand-out all");
+    let is_wrong = |line: &&str| line.chars().count() > 80 || line.contains("k1=t1");
+    assert_eq!(sheets.lines().find(is_wrong), None);
 }
 
 #[test]

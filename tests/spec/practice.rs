@@ -27,11 +27,12 @@ fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_
             let [(Instruction::Ask(question), before), (_, after)] = pair else { continue };
             let key = keys.next().expect("there are five questions");
             let key = key(&without_pointing(&question.text), before, after);
+            check_quoted_entries(question, before, *number);
             mistakes_seen.extend(check(question, &key, *number));
         }
         assert!(keys.next().is_none(), "{number}");
     }
-    assert_eq!(mistakes_seen.len(), 13, "{mistakes_seen:#?}");
+    assert_eq!(mistakes_seen.len(), 14, "{mistakes_seen:#?}");
 }
 
 /// Returns the mistakes that the question uses.
@@ -50,6 +51,24 @@ fn check(question: &Question, key: &Key, number: u64) -> Vec<&'static str> {
         }
     }
     used
+}
+
+/// Checks each entry that a reply quotes with its term, as in `s2's #5 has term 3`.
+fn check_quoted_entries(question: &Question, before: &Spec, number: u64) {
+    for reply in question.choices.iter().filter_map(|choice| choice.reply.as_deref()) {
+        let words: Vec<_> = reply.split(' ').collect();
+        for start in 0..words.len() {
+            let ([owner, index, "has", "term", term, ..]
+            | [owner, index, "is", "from", "term", term, ..]) = words[start..]
+            else {
+                continue;
+            };
+            if let [server, index, term] = numbers(&format!("{owner} {index} {term}"))[..] {
+                let actual = before.servers[&server].memory.term_at(index);
+                assert!(!owner.ends_with("'s") || actual == Some(term), "{number}: {reply}");
+            }
+        }
+    }
 }
 
 /// The numbers in a text, including those in the names of servers.
@@ -122,6 +141,9 @@ fn append(question: &str, before: &Spec, after: &Spec) -> Key {
         ("That keeps entries after a conflict", choice("accepts", &with_tail)),
         ("That cuts the log where the message ends", choice("accepts", &cut)),
     ];
+    if question.contains("a late copy") {
+        mistakes.push(("That rejects a message for being old", choice("rejects", &old)));
+    }
     if old.len() > log(before, leader).len() {
         mistakes.push(("That lets the longer log win", choice("rejects", &old)));
     }
@@ -199,7 +221,7 @@ fn loss(question: &str, before: &Spec, after: &Spec) -> Key {
     assert!(2 * named.len() > before.servers.len(), "{question}");
     assert!(before.servers.values().all(|server| server.role == Role::Follower));
     if holders(after).is_empty() {
-        let mistakes = vec![("That takes an entry on a majority to be safe", NO.to_owned())];
+        let mistakes = vec![("That assumes that an entry on a majority is safe", NO.to_owned())];
         return Key { right: YES.to_owned(), mistakes };
     }
     // No run can show that an entry is safe, but this proves it by induction. While every log without the entry is
@@ -207,6 +229,6 @@ fn loss(question: &str, before: &Spec, after: &Spec) -> Key {
     // other log either with the entry or as a prefix that ends before it.
     let mut others = before.servers.keys().filter(|id| !named.contains(id));
     assert!(others.all(|id| log_end(before, *id) < (term, index)), "{question}");
-    let mistakes = vec![("That waits for a copy on every server", YES.to_owned())];
+    let mistakes = vec![("That assumes that every server needs it", YES.to_owned())];
     Key { right: NO.to_owned(), mistakes }
 }

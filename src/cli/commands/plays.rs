@@ -5,7 +5,7 @@ use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Error, Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
 use granary::play::{Instruction, Play, parse_play};
@@ -55,6 +55,9 @@ fn list_plays() -> Result<u8> {
 }
 
 fn print_play(name: &OsStr) -> Result<u8> {
+    let usual_name =
+        name.to_str().and_then(sources::built_in_name).transpose().map_err(Error::msg)?;
+    let name = usual_name.as_ref().map_or(name, OsStr::new);
     Output::with_pager().write_raw(&sources::built_in_text(name)?);
     Ok(SUCCESS)
 }
@@ -72,6 +75,7 @@ pub fn objection_to_solution(play: &Play) -> Option<String> {
 /// Prints an exercise without its solution. Runs the solution first and fails if it misses the goal, because the
 /// printed copy cannot be checked.
 fn print_exercise(file: &OsStr) -> Result<u8> {
+    let file = &sources::resolve(file).map_err(Error::msg)?;
     let name = sources::display_name(file);
     let text = sources::read_bytes(file).with_context(|| name.clone())?;
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;

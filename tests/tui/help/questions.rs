@@ -209,14 +209,17 @@ fn a_question_about_the_order_of_work_has_an_answer() {
 fn a_student_finds_the_practice_problems() {
     let title = "How do I practise";
     let questions = [
-        "practice",
+        "practice problems",
         "exam questions",
         "how do I prepare for the exam",
         "more exercises",
         "quiz me",
     ];
     assert_first_results(&questions.map(|question| (question, title)));
-    assert!(search_help("worksheet", 1000).concat().contains(title));
+    // The command `:practice` and the other worksheets come first for these words.
+    for word in ["practice", "worksheet"] {
+        assert!(search_help(word, 1000).concat().contains(title), "{word}");
+    }
 }
 
 #[test]

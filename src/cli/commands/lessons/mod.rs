@@ -41,18 +41,30 @@ pub struct LessonsArgs {
 
 pub fn run(args: &LessonsArgs) -> Result<u8> {
     match (&args.guide, &args.hand_out) {
-        (Some(name), _) => print_guide(&usual_name(name)?),
-        (None, Some(name)) => print_worksheets(&usual_name(name)?),
+        (Some(name), _) => print_guide(&resolve(name)?),
+        (None, Some(name)) => print_worksheets(&resolve(name)?),
         (None, None) => print_list(),
     }
 }
 
-fn usual_name(request: &str) -> Result<String> {
+fn resolve(request: &str) -> Result<String> {
     let name = sources::resolve(request.as_ref()).map_err(Error::msg)?;
     Ok(name.to_string_lossy().into_owned())
 }
 
-pub fn print_list() -> Result<u8> {
+/// Runs `lesson`, `challenge` or `practice`. The parser has already turned a valid name into the window's file, so any
+/// words that are left name nothing.
+pub fn list_or_refuse(command: &str, words: &[String]) -> Result<u8> {
+    if words.is_empty() {
+        return print_list();
+    }
+    bail!(
+        "`{}` is not understood here; type a number directly after the command, as in `granary-tui {command} 2`",
+        visible(&words.join(" "))
+    );
+}
+
+fn print_list() -> Result<u8> {
     let mut out = Output::with_pager();
     for (heading, plays) in [("Lessons", LESSONS), ("Challenges", CHALLENGES)] {
         out.line(heading);

@@ -66,15 +66,17 @@ fn with_column(block: &[String], column: &Column) -> Vec<String> {
 
 fn log_cell(view: ClusterView<'_>, node: NodeView<'_>, index: Index) -> String {
     match node.log().entry(index) {
-        Some(entry) if view.setup().has_placeholder_command(entry) => entry.term.to_string(),
-        Some(entry) => entry_text(entry),
+        Some(entry) => entry_text(view, entry),
         None if index < node.log().first_index() => "snapshot".to_owned(),
         None => String::new(),
     }
 }
 
-/// Term and command, as in `2 x=5`; `-` if the entry is not a command.
-pub fn entry_text(entry: Entry<'_>) -> String {
+/// Term and command, as in `2 x=5`; `-` if the entry is not a command. A placeholder command is left out.
+pub fn entry_text(view: ClusterView<'_>, entry: Entry<'_>) -> String {
+    if view.setup().has_placeholder_command(entry) {
+        return entry.term.to_string();
+    }
     let command = decode_command(entry.payload.as_bytes());
     let command_text =
         command.map(|command| command.in_brief(|bytes| visible_bytes(bytes).into_owned()));

@@ -4,9 +4,9 @@
 use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
-use crate::cli::wrap::{HELP_COLUMNS, paragraph};
+use crate::cli::wrap::{HELP_COLUMNS, padded, paragraph};
 use anyhow::{Result, bail};
-use granary::cluster::ClusterView;
+use granary::cluster::{ClusterView, NodeView};
 use granary::ids::Index;
 use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
@@ -15,10 +15,12 @@ use granary::session::Simulation;
 use granary::session::course::practice::Problem;
 use granary::session::saved::saving::shell_word;
 use granary::session::simulation::OpenPlay;
+use unicode_width::UnicodeWidthStr;
 
 /// Column widths for the current logs, and for each continuation that students fill in.
 const NOW_COLUMNS: usize = 26;
 const LATER_COLUMNS: usize = 20;
+const SECOND_HEADING: &str = "the second time";
 /// The width of the blank for the student's name.
 const NAME_BLANK_COLUMNS: usize = 24;
 /// The fewest spaces between a sheet's title and the field for the name.
@@ -134,18 +136,24 @@ fn print_question(number: usize, question: &Question, out: &mut Output) {
     out.line(&format!("{:_<1$}", "     Because ", usize::from(HELP_COLUMNS)));
 }
 
-/// Prints the current logs, with blanks for how they end up.
+/// Prints the current logs, with blanks for how they end up. Long logs leave less room for the blanks.
 fn print_logs(view: ClusterView<'_>, out: &mut Output) {
+    let log_text = |node: NodeView<'_>| {
+        node.log().iter().map(|entry| entry_text(view, entry)).collect::<Vec<_>>().join("  ")
+    };
+    let logs: Vec<_> = view.nodes().map(log_text).collect();
+    let now_columns = logs.iter().map(|log| log.width()).fold(NOW_COLUMNS, usize::max);
+    let later_columns = LATER_COLUMNS.saturating_sub((now_columns - NOW_COLUMNS).div_ceil(2));
+    let later_columns = later_columns.max(SECOND_HEADING.len());
     out.line("");
     out.line("     The logs now, each entry with its term. What do they hold in the end?");
     out.line("");
     out.line(&format!(
-        "         {:NOW_COLUMNS$}  {:LATER_COLUMNS$}  the second time",
+        "         {:now_columns$}  {:later_columns$}  {SECOND_HEADING}",
         "now", "the first time"
     ));
-    for node in view.nodes() {
-        let blank = "_".repeat(LATER_COLUMNS);
-        let log = node.log().iter().map(entry_text).collect::<Vec<_>>().join("  ");
-        out.line(&format!("     {}  {log:NOW_COLUMNS$}  {blank}  {blank}", node.id()));
+    let blank = "_".repeat(later_columns);
+    for (node, log) in view.nodes().zip(logs) {
+        out.line(&format!("     {}  {}  {blank}  {blank}", node.id(), padded(&log, now_columns)));
     }
 }

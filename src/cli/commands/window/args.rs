@@ -68,9 +68,8 @@ pub struct WindowArgs {
     #[arg(long, value_name = "LABEL", default_value = SPEEDS[SPEED_DEFAULT].label, hide_short_help = true,
         value_parser = SpeedParser)]
     pub speed: &'static str,
-    /// Limit the memory of the run, such as 512M or 4G
-    ///
-    /// Near the limit, going back takes longer; at the limit, the run pauses.
+    /// Limit the memory of the run, such as 512M or 4G. Near the limit, going back takes longer; at the limit, the run
+    /// pauses
     #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory, hide_short_help = true)]
     pub memory: u64,
     /// Use colours: if the terminal has them, or always

@@ -1,6 +1,8 @@
 //! The second question: what does a follower reply to an `AppendEntries`, and what is in its log afterwards?
 
-use super::draft::{Draft, Replication, WrongChoice, last_shared, pick, term_list};
+use super::draft::{Draft, Replication, WrongChoice};
+use super::logs::{last_shared, term_list};
+use super::random::pick;
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::RuleName;
 use crate::raft::node::event::words::entries;
@@ -15,8 +17,6 @@ pub(super) const RULES: [RuleName; 4] = [
     RuleName::ConflictRemovesSuffix,
     RuleName::TruncateOnlyOnConflict,
 ];
-
-const LATE_COPY_PERCENT: u64 = 40;
 
 /// The moment before an `AppendEntries` arrives. It is the only message in flight on its link.
 struct Arrival {
@@ -51,7 +51,7 @@ pub(super) fn suits(tree: &LogTree, link: Replication, rule: RuleName) -> bool {
     let [sent, own] = [link.leader, link.follower].map(|server| tree.log(server));
     let has_conflict = !tree.has(own, sent) && !tree.has(sent, own);
     match rule {
-        RuleName::TruncateOnlyOnConflict => !has_conflict,
+        RuleName::TruncateOnlyOnConflict => true,
         RuleName::ConflictRemovesSuffix => has_conflict && own.index > sent.index && own > sent,
         _ => has_conflict,
     }
@@ -64,9 +64,13 @@ pub(super) fn question(
     deciding_rule: RuleName,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
-    let arrivals = arrivals(start, link, rng).into_iter();
+    let arrivals = match deciding_rule {
+        RuleName::TruncateOnlyOnConflict => vec![late_copy(start, link)],
+        _ => arrivals_in_repair(start, link),
+    };
+    let arrivals = arrivals.into_iter();
     let arrival = pick(rng, arrivals.filter(|it| it.forgetting(deciding_rule).is_some()))?;
-    let mut wrong = vec![arrival.forgetting(deciding_rule), arrival.keeping_longer_log()];
+    let mut wrong = vec![arrival.forgetting(deciding_rule), arrival.rejecting()];
     wrong.extend(RULES.map(|rule| arrival.forgetting(rule)));
     let right = arrival.outcome();
 
@@ -84,8 +88,8 @@ pub(super) fn question(
     Some(draft)
 }
 
-/// Each arrival of a new leader's messages until the follower has all its entries, and sometimes a late copy after that.
-fn arrivals(start: &Draft, link: Replication, rng: &mut SeededRng) -> Vec<Arrival> {
+/// Each arrival of a new leader's messages, until the follower has all its entries.
+fn arrivals_in_repair(start: &Draft, link: Replication) -> Vec<Arrival> {
     let Replication { leader, follower } = link;
     let mut draft = start.after_election(leader);
     let mut arrivals = Vec::new();
@@ -94,19 +98,22 @@ fn arrivals(start: &Draft, link: Replication, rng: &mut SeededRng) -> Vec<Arriva
         draft.deliver(leader, follower);
         draft.deliver(follower, leader);
     }
-    // Every follower allows this case, so it would otherwise crowd out the heartbeat to a longer log.
-    if rng.percent(LATE_COPY_PERCENT) {
-        draft.act("flush".to_owned());
-        draft.act(format!("submit {leader} x=1"));
-        draft.act(format!("dup {leader}->{follower}"));
-        draft.deliver(leader, follower);
-        draft.deliver(follower, leader);
-        draft.act(format!("submit {leader} x=2"));
-        draft.act(format!("deliver {leader}->{follower} last"));
-        draft.deliver(follower, leader);
-        arrivals.push(Arrival { draft, link, is_late_copy: true });
-    }
     arrivals
+}
+
+/// The arrival of a duplicate that a later append has overtaken.
+fn late_copy(start: &Draft, link: Replication) -> Arrival {
+    let Replication { leader, follower } = link;
+    let mut draft = start.after_election(leader);
+    draft.act("flush".to_owned());
+    draft.act(format!("submit {leader} x=1"));
+    draft.act(format!("dup {leader}->{follower}"));
+    draft.deliver(leader, follower);
+    draft.deliver(follower, leader);
+    draft.act(format!("submit {leader} x=2"));
+    draft.act(format!("deliver {leader}->{follower} last"));
+    draft.deliver(follower, leader);
+    Arrival { draft, link, is_late_copy: true }
 }
 
 impl Arrival {
@@ -221,7 +228,7 @@ impl Arrival {
                 self.old_term_at(prev.index)
             ),
             RuleName::ConflictReplaced => format!(
-                "That keeps a conflicting entry. The leader's #{conflict} replaces {follower}'s from term {}",
+                "That keeps a conflicting entry. {follower}'s #{conflict} is from term {}, so the leader's replaces it",
                 self.old_term_at(conflict)
             ),
             RuleName::ConflictRemovesSuffix => format!(
@@ -240,19 +247,25 @@ impl Arrival {
         Some(WrongChoice { text: wrong.choice(), reply, lesson })
     }
 
-    /// The belief that a follower defends a log that is longer than the leader's. Without this choice, a rejection would
-    /// be right whenever it is offered.
-    fn keeping_longer_log(&self) -> Option<WrongChoice> {
+    /// The belief that a follower rejects a message that it has seen before, or a leader with a shorter log. Without this
+    /// choice, a rejection would be right whenever it is offered.
+    fn rejecting(&self) -> Option<WrongChoice> {
         let Replication { leader, follower } = self.link;
         let log = self.draft.log(follower);
-        let is_longer = log.len() > self.draft.log(leader).len();
-        (is_longer && self.outcome().is_accepted).then(|| WrongChoice {
+        let (belief, lesson) = if self.is_late_copy {
+            ("That rejects a message for being old", "lessons/late-messages")
+        } else if log.len() > self.draft.log(leader).len() {
+            ("That lets the longer log win", "lessons/figure-7")
+        } else {
+            return None;
+        };
+        let prev_index = self.message().prev.index;
+        self.outcome().is_accepted.then(|| WrongChoice {
             text: Outcome { is_accepted: false, log }.choice(),
             reply: format!(
-                "That lets the longer log win. But {follower}'s #{} matches prevLogTerm, so it accepts",
-                self.message().prev.index
+                "{belief}. But {follower}'s #{prev_index} matches prevLogTerm, so it accepts"
             ),
-            lesson: "lessons/figure-7",
+            lesson,
         })
     }
 }

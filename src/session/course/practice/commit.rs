@@ -1,9 +1,10 @@
 //! The fourth question: given the values of `matchIndex`, what is the leader's `commitIndex` after a reply?
 
-use super::draft::{Draft, WrongChoice, pick};
-use crate::raft::ids::{Index, NodeId};
-use crate::raft::node::RuleName;
+use super::draft::{Draft, WrongChoice};
+use super::random::pick;
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::event::words::entries;
+use crate::raft::node::{RuleName, Rules, Tally};
 use crate::raft::rng::SeededRng;
 use crate::raft::text::join_with;
 
@@ -81,23 +82,22 @@ impl Reply {
         self.draft.view().nodes().map(|node| node.id()).filter(|it| *it != self.leader)
     }
 
-    /// How many followers the leader knows to have an entry, once the reply has arrived.
-    fn follower_copies(&self, index: Index) -> usize {
+    /// The followers that the leader knows to have an entry, once the reply has arrived.
+    fn followers_with(&self, index: Index) -> NodeSet {
         let leader = self.draft.server(self.leader);
         let match_index =
             |it| if it == self.follower { self.acknowledged } else { leader.match_index(it) };
-        self.followers().filter(|it| match_index(*it) >= index).count()
+        self.followers().filter(|it| match_index(*it) >= index).collect()
     }
 
-    /// The highest index that this many followers have, once the reply has arrived.
-    fn highest_on(&self, followers: usize) -> Index {
-        let last = self.draft.server(self.leader).log().last_index();
-        let mut indexes = (0..=last.0).rev().map(Index);
-        indexes.find(|it| self.follower_copies(*it) >= followers).unwrap_or_default()
-    }
-
-    fn majority(&self) -> usize {
-        self.draft.server(self.leader).quorum().expect("the leader is up")
+    /// The highest index whose followers form a majority together with `others`, once the reply has arrived.
+    fn highest_on_majority(&self, others: NodeSet) -> Index {
+        let leader = self.draft.server(self.leader);
+        let tally = Tally::for_members(self.leader, leader.members(), Rules::ALL);
+        let mut indexes = (0..=leader.log().last_index().0).rev().map(Index);
+        indexes
+            .find(|it| tally.of(self.followers_with(*it).union(others)).is_enough())
+            .unwrap_or_default()
     }
 
     /// The commit index without `commit-own-term-only`, if that differs from the right one.
@@ -115,18 +115,18 @@ impl Reply {
         })
     }
 
-    /// The commit index if the followers alone had to form the majority, if the reply would then commit nothing
-    /// although it does. Without this mistake, the lower choice would always be right.
+    /// The choice of a student who does not count the leader's copy. Returns `None` unless that student would commit
+    /// nothing, whereas the leader does. Without this mistake, the lower choice would always be right.
     fn forgetting_own_copy(&self) -> Option<WrongChoice> {
         let old = self.draft.server(self.leader).commit_index();
         let right = self.commit_index_after(self.draft.clone());
-        let on_followers = self.highest_on(self.majority());
+        let on_followers = self.highest_on_majority(NodeSet::EMPTY);
         let term = self.draft.server(self.leader).log().term_at(on_followers)?;
         let would_commit = on_followers > old && term == self.draft.term(self.leader);
         (right > old && !would_commit).then(|| WrongChoice {
             text: choice(old),
             reply: format!(
-                "That forgets the leader's own copy. With {}, a majority has #{right}",
+                "That forgets the leader's own copy. Counting {} itself, a majority has #{right}",
                 self.leader
             ),
             lesson: "lessons/when-is-a-write-done",
@@ -142,23 +142,24 @@ impl Reply {
         let right = self.commit_index_after(self.draft.clone());
         let mut draft = self.draft.clone();
         draft.note(&format!(
-            "Question 4 starts again from the first logs. {leader} wins term {term}. [{leader} appends {}], and has \
-             exchanged some messages with its followers.",
+            "Question 4 starts again from the first logs. {leader} wins term {term}. [{leader} appends {}], and \
+             exchanges some messages with its followers.",
             entries(first_own, server.log().last_index())
         ));
         let values = self.followers().map(|it| format!("{} for {it}", server.match_index(it)));
         let question = format!(
-            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. Now a reply raises that \
-             of {follower} to {acknowledged}. What is {leader}'s commitIndex afterwards?",
+            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. Now a reply that is \
+             already in flight raises matchIndex for {follower} to {acknowledged}. What is {leader}'s commitIndex then?",
             join_with("and", values)
         );
         draft.ask(&question, &choice(right), [wrong], rng);
 
         draft.deliver(follower, leader);
-        let on_majority = self.highest_on(self.majority() - 1);
+        let itself = NodeSet::from_iter([leader]);
+        let on_majority = self.highest_on_majority(itself);
         let fact = format!(
             "{leader} knows that [{leader}'s #{on_majority}] is on {} of {} servers",
-            self.follower_copies(on_majority) + 1,
+            self.followers_with(on_majority).union(itself).len(),
             draft.view().node_count()
         );
         let answer = if right > old {

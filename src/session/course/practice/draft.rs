@@ -1,5 +1,6 @@
 //! A [`Draft`]: the statements of one question, and the cluster after them.
 
+use super::random::shuffle;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::RuleName;
 use crate::raft::rng::SeededRng;
@@ -147,25 +148,4 @@ impl Draft {
         self.lines.push(format!("answer {}", in_quotes(text)));
         self.lines.push(format!("expect {condition}"));
     }
-}
-
-/// `1 1 2`.
-pub(super) fn term_list(terms: &[Term]) -> String {
-    terms.iter().map(Term::to_string).collect::<Vec<_>>().join(" ")
-}
-
-/// The last index up to which two logs agree.
-pub(super) fn last_shared(left: &[Term], right: &[Term]) -> Index {
-    Index(left.iter().zip(right).take_while(|(left, right)| left == right).count() as u64)
-}
-
-/// Returns one of the items at random, or `None` if there are none.
-pub(super) fn pick<T>(rng: &mut SeededRng, items: impl IntoIterator<Item = T>) -> Option<T> {
-    let mut items: Vec<_> = items.into_iter().collect();
-    shuffle(rng, &mut items);
-    items.pop()
-}
-
-pub(super) fn shuffle<T>(rng: &mut SeededRng, items: &mut [T]) {
-    items.sort_by_cached_key(|_| rng.bits());
 }

@@ -1,6 +1,6 @@
-//! Draws logs that can occur, by playing random terms on a [`LogTree`].
+//! The logs of a problem. They are drawn by playing random terms on a [`LogTree`], so they can occur.
 
-use super::draft::pick;
+use super::random::pick;
 use crate::raft::ids::{Index, Term};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogTree, Round};
@@ -27,8 +27,8 @@ pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> (LogTree, Term) {
 fn play_term(tree: &mut LogTree, term: Term, rng: &mut SeededRng) {
     let is_first = term == Term(1);
     let leader = pick(rng, tree.winners().iter()).expect("the most up-to-date log can win");
-    let room = ENTRIES_MAX - tree.log(leader).index.0;
-    let appended = rng.range(u64::from(is_first)..=APPENDED_MAX.min(room));
+    let unused = ENTRIES_MAX - tree.log(leader).index.0;
+    let appended = rng.range(u64::from(is_first)..=APPENDED_MAX.min(unused));
     let log = tree.append(leader, term, appended);
     let mut copies = Vec::new();
     for follower in tree.servers() {
@@ -39,4 +39,14 @@ fn play_term(tree: &mut LogTree, term: Term, rng: &mut SeededRng) {
         }
     }
     tree.apply(&Round { term, leader, appended: 0, copies });
+}
+
+/// `1 1 2`.
+pub(super) fn term_list(terms: &[Term]) -> String {
+    terms.iter().map(Term::to_string).collect::<Vec<_>>().join(" ")
+}
+
+/// The last index up to which two logs agree.
+pub(super) fn last_shared(left: &[Term], right: &[Term]) -> Index {
+    Index(left.iter().zip(right).take_while(|(left, right)| left == right).count() as u64)
 }

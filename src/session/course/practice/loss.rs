@@ -1,6 +1,7 @@
 //! The fifth question: can an entry that is on a majority still be lost?
 
-use super::draft::{Draft, WrongChoice, pick, term_list};
+use super::draft::{Draft, WrongChoice};
+use super::logs::term_list;
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogEnd, LogTree, joined};
@@ -9,16 +10,18 @@ const CAN_BE_LOST: &str = "Yes: a later leader may lack it";
 const IS_SAFE: &str = "No: every later leader has it";
 
 /// An entry that a majority has, but not every server.
-struct Case {
+#[derive(Clone, Copy)]
+pub(super) struct Case {
     entry: LogEnd,
-    holders: NodeSet,
+    is_lost: bool,
+    pub(super) holders: NodeSet,
     /// The server with the most up-to-date log that lacks the entry.
     rival: NodeId,
 }
 
 /// The entries that one election can lose, or else the safe ones. Entries whose fate takes several elections to
 /// explain are left out, because the reason would not fit on a page.
-fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
+pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
     let safe_prefix = tree.safe_prefix();
     let servers: NodeSet = tree.servers().collect();
     let mut entries = Vec::new();
@@ -36,27 +39,17 @@ fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
         } else {
             tree.has(safe_prefix, entry) && tree.log(rival) < entry
         };
-        (holders.len() > others.len() && has_wanted_fate).then_some(Case { entry, holders, rival })
+        let is_on_majority = tree.votes(rival).of(holders).is_enough();
+        (is_on_majority && has_wanted_fate).then_some(Case { entry, is_lost, holders, rival })
     })
 }
 
-/// Whether these logs have an entry to ask about.
-pub(super) fn suits(tree: &LogTree, is_lost: bool) -> bool {
-    cases(tree, is_lost).next().is_some()
-}
-
-/// Asks about an entry that can be lost if `is_lost`, and otherwise about a safe one. Returns `None` if there is none.
-pub(super) fn question(
-    start: &Draft,
-    tree: &LogTree,
-    is_lost: bool,
-    rng: &mut SeededRng,
-) -> Option<Draft> {
-    let Case { entry: LogEnd { index, term }, holders, rival } = pick(rng, cases(tree, is_lost))?;
+pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut SeededRng) -> Draft {
+    let Case { entry: LogEnd { index, term }, is_lost, holders, rival } = case;
     let LogEnd { index: rival_index, term: rival_term } = tree.log(rival);
     let question = format!(
         "Back at the first logs, no server leads, and any of them may start an election. [{} have #{index}] from term \
-         {term}. Can this entry still be lost?",
+         {term}. Can this entry still be lost, that is, deleted from every log?",
         joined(holders)
     );
     let mut draft = start.clone();
@@ -64,7 +57,7 @@ pub(super) fn question(
         let wrong = WrongChoice {
             text: IS_SAFE.to_owned(),
             reply: format!(
-                "That takes an entry on a majority to be safe. But {rival} lacked it, and could win with its \
+                "That assumes that an entry on a majority is safe. But {rival} could win without it, with its \
                  #{rival_index} from term {rival_term}"
             ),
             lesson: "lessons/figure-8",
@@ -79,13 +72,13 @@ pub(super) fn question(
         let logs = tree.servers().map(|it| format!("{it} log=[{}]", term_list(&draft.log(it))));
         let condition = format!("leader {rival} and {}", logs.collect::<Vec<_>>().join(" and "));
         draft.answer(&answer, &condition);
-        return Some(draft);
+        return draft;
     }
     // Without this mistake, the answer would always be yes.
     let wrong = WrongChoice {
         text: CAN_BE_LOST.to_owned(),
         reply: format!(
-            "That waits for a copy on every server. But the best log without it ends at #{rival_index} from term \
+            "That assumes that every server needs it. But the best log without it ends at #{rival_index} from term \
              {rival_term}, and cannot win"
         ),
         lesson: "lessons/who-may-win",
@@ -93,11 +86,11 @@ pub(super) fn question(
     draft.ask(&question, IS_SAFE, [wrong], rng);
     let mut draft = draft.after_election(rival);
     let answer = format!(
-        "No. A majority has it, and every log without it is less up-to-date than that entry. So [{}] refuse such a \
-         candidate, as they refused {rival}.",
+        "No. A majority has it, and every log without it is less up-to-date than any log with it. So [{}] refuse a \
+         candidate that lacks it, as they refused {rival}.",
         joined(holders)
     );
     let votes = draft.server(rival).votes().listed();
     draft.answer(&answer, &format!("no leader and {rival} role=candidate votes={{{votes}}}"));
-    Some(draft)
+    draft
 }

@@ -13,6 +13,7 @@ mod draft;
 mod logs;
 mod loss;
 mod plan;
+mod random;
 mod repair;
 mod votes;
 
@@ -23,7 +24,8 @@ use crate::session::simulation::OpenPlay;
 use crate::sim::explain::logs::{LogTree, PRESET_SETTINGS, header};
 use crate::sim::play::names::is_number;
 use crate::sim::play::parse_play;
-use draft::{Draft, term_list};
+use draft::Draft;
+use logs::term_list;
 use plan::{Cast, Plan};
 use std::fmt;
 
@@ -39,9 +41,10 @@ const LOGS_PER_PLAN_MAX: usize = 2_000;
 const TITLE_PREFIX: &str = "Practice ";
 
 /// The assumptions of all questions. A worksheet prints them too.
-const ABOUT: &str = "Five exam questions about one set of logs. An entry is written as its term. The servers follow \
-    Figure 2 of the Raft paper: a new leader appends no no-op, and lowers nextIndex by one after each rejection. No \
-    server ever loses its disk.";
+const ABOUT: &str = "Five separate exam questions, which all start from the same logs. An entry is shown as its term, \
+    and a new one also has its command, such as x=1. The servers follow Figure 2 of the Raft paper, so a new leader \
+    does not append a no-op. After a rejection, it lowers nextIndex by one, and sends all its entries from there on. \
+    Servers may crash, but never lose their disks.";
 /// The mark at the first logs, from which each question starts.
 const FIRST_LOGS: &str = "first-logs";
 
@@ -57,19 +60,19 @@ impl Problem {
     pub(crate) fn named(name: &str, entropy: u64) -> Option<Result<Self, String>> {
         let name = name.trim().to_lowercase();
         let rest = name.strip_prefix(PRACTICE).or_else(|| name.strip_prefix("practise"))?;
-        let argument =
-            rest.trim_start_matches(|it: char| it.is_whitespace() || "-_/#".contains(it));
+        let argument = rest.strip_prefix('-').unwrap_or(rest.trim_start().trim_start_matches('#'));
         if rest.is_empty() {
             return Some(Ok(Self::random(entropy)));
         }
-        // Any other name, such as `practice-notes` or `practice 41.play`, is that of a file.
-        let has_space = rest.starts_with(char::is_whitespace);
-        if !is_number(argument) && (!has_space || argument.contains(['.', '/'])) {
-            return None;
-        }
-        let is_negative = has_space && rest.trim_start().starts_with('-');
-        Some(match argument.parse() {
-            Ok(number) if number <= NUMBER_MAX && !is_negative => Ok(Self { number }),
+        // Any other name, such as `practice-notes`, `practice3` or `practice 41.play`, is that of a file.
+        let is_problem = match rest.chars().next()? {
+            '-' => is_number(argument),
+            first => {
+                first.is_whitespace() && !argument.ends_with(".play") && !argument.contains('/')
+            }
+        };
+        is_problem.then(|| match argument.parse() {
+            Ok(number) if is_number(argument) && number <= NUMBER_MAX => Ok(Self { number }),
             _ => Err(format!(
                 "there is no practice problem `{}`; type a whole number of up to {} digits, or none for a random problem",
                 visible(rest.trim()),

@@ -1,6 +1,7 @@
 //! Decides what the questions of a problem should show, and which servers they are about.
 
-use super::draft::{Draft, Replication, pick, shuffle};
+use super::draft::{Draft, Replication};
+use super::random::{pick, shuffle};
 use super::{append, commit, loss, repair, votes};
 use crate::raft::ids::NodeId;
 use crate::raft::node::RuleName;
@@ -14,19 +15,22 @@ pub(super) struct Plan {
     vote_rule: RuleName,
     /// A rule that decides the question about an `AppendEntries`.
     append_rule: RuleName,
+    repair: repair::Difference,
     does_commit_advance: bool,
     is_entry_lost: bool,
 }
 
 /// The servers that the questions are about.
 ///
-/// A worksheet shows all questions at once. So the candidate does not lead in a later question, and the two repairs have
-/// different followers: otherwise, one question would give away the answer to another.
+/// A worksheet shows all questions at once, so the choice avoids the plainest ways in which one could give away another:
+/// no later leader has the log of the first question's candidate, the two repairs have different followers, and no server
+/// wins without the entry of the last question.
 pub(super) struct Cast {
     candidate: NodeId,
     append: Replication,
     repair: Replication,
     committing_leader: NodeId,
+    loss: loss::Case,
 }
 
 impl Plan {
@@ -42,6 +46,7 @@ impl Plan {
                 RuleName::LastTermFirst
             },
             append_rule: pick(rng, append::RULES).expect("there are rules"),
+            repair: repair::Difference::draw(rng),
             does_commit_advance: rng.percent(50),
             is_entry_lost: rng.percent(50),
         }
@@ -60,7 +65,7 @@ impl Plan {
             append::question(start, cast.append, self.append_rule, rng)?,
             repair::question(start, cast.repair, rng)?,
             commit::question(start, cast.committing_leader, self.does_commit_advance, rng)?,
-            loss::question(start, tree, self.is_entry_lost, rng)?,
+            loss::question(start, tree, cast.loss, rng),
         ])
     }
 }
@@ -69,9 +74,13 @@ impl Cast {
     /// Chooses servers whose logs are likely to suit the plan, or returns `None` if there are none. Most logs fail here,
     /// which is much quicker than running a cluster.
     pub(super) fn draw(tree: &LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
-        let candidates = tree.servers().filter(|it| votes::suits(tree, *it, plan.vote_rule));
-        let candidate = pick(rng, candidates)?;
-        let leaders: Vec<_> = tree.winners().iter().filter(|it| *it != candidate).collect();
+        let loss = pick(rng, loss::cases(tree, plan.is_entry_lost))?;
+        let winners = tree.winners();
+        let winners_without_entry = winners.difference(loss.holders);
+        let candidates = tree.servers().filter(|it| !winners_without_entry.contains(*it));
+        let candidate = pick(rng, candidates.filter(|it| votes::suits(tree, *it, plan.vote_rule)))?;
+        let leaders = winners.intersection(loss.holders).iter();
+        let leaders: Vec<_> = leaders.filter(|it| tree.log(*it) != tree.log(candidate)).collect();
         let mut links = Vec::new();
         for &leader in &leaders {
             let followers = tree.servers().filter(|it| *it != leader);
@@ -80,13 +89,9 @@ impl Cast {
         shuffle(rng, &mut links);
         let append = *links.iter().find(|link| append::suits(tree, **link, plan.append_rule))?;
         links.retain(|link| link.follower != append.follower);
-        let repair = *links.iter().find(|link| repair::suits(tree, **link))?;
+        let repair =
+            *links.iter().find(|link| repair::Difference::of(tree, **link) == Some(plan.repair))?;
         let committing_leader = pick(rng, leaders)?;
-        loss::suits(tree, plan.is_entry_lost).then_some(Self {
-            candidate,
-            append,
-            repair,
-            committing_leader,
-        })
+        Some(Self { candidate, append, repair, committing_leader, loss })
     }
 }

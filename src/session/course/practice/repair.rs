@@ -1,6 +1,8 @@
 //! The third question: how often does a follower reject a new leader, and what does it delete?
 
-use super::draft::{Draft, Replication, WrongChoice, last_shared, term_list};
+use super::draft::{Draft, Replication, WrongChoice};
+use super::logs::{last_shared, term_list};
+use super::random::shuffle;
 use crate::raft::ids::Index;
 use crate::raft::node::event::words::{count, entries};
 use crate::raft::rng::SeededRng;
@@ -36,9 +38,33 @@ impl Outcome {
     }
 }
 
-/// Whether the follower has entries that the leader lacks, which [`question`] needs.
-pub(super) fn suits(tree: &LogTree, link: Replication) -> bool {
-    !tree.has(tree.log(link.leader), tree.log(link.follower))
+/// How a follower's log differs from the leader's.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Difference {
+    Conflict,
+    OnlyExtraEntries,
+    OnlyMissingEntries,
+}
+
+impl Difference {
+    pub(super) fn draw(rng: &mut SeededRng) -> Self {
+        match rng.range(1..=6) {
+            1 => Self::OnlyExtraEntries,
+            2 => Self::OnlyMissingEntries,
+            _ => Self::Conflict,
+        }
+    }
+
+    /// Returns `None` if the logs are equal.
+    pub(super) fn of(tree: &LogTree, link: Replication) -> Option<Self> {
+        let [leader, follower] = [link.leader, link.follower].map(|server| tree.log(server));
+        match (tree.has(leader, follower), tree.has(follower, leader)) {
+            (true, true) => None,
+            (true, false) => Some(Self::OnlyMissingEntries),
+            (false, true) => Some(Self::OnlyExtraEntries),
+            (false, false) => Some(Self::Conflict),
+        }
+    }
 }
 
 /// Returns `None` unless a wrong belief changes the answer.
@@ -53,7 +79,7 @@ pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) ->
     let mut wrong = Vec::new();
     let one_per_entry = Outcome {
         rejections: follower_last.above(shared),
-        deleted: Some((shared.next(), follower_last)),
+        deleted: (shared < follower_last).then(|| (shared.next(), follower_last)),
     };
     if one_per_entry != right {
         let search = if leader_last == shared {
@@ -80,14 +106,17 @@ pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) ->
     if wrong.is_empty() {
         return None;
     }
+    // Of three choices, the right one would be the one that shares a half with each of the others.
+    shuffle(rng, &mut wrong);
+    wrong.truncate(1);
 
     let term = draft.term(leader);
     draft.note(&format!(
         "Question 3 starts again from the first logs. [{leader}] wins term {term}."
     ));
     let question = format!(
-        "[{leader}] has just won term {term}, and no client writes. How many of its AppendEntries, counting \
-         heartbeats, does [{follower}] reject? Which entries has {follower} deleted once it accepts one?"
+        "[{leader}] has just won term {term}, and no client writes. It sends [{follower}] a heartbeat, and then waits for \
+         each reply. How many messages does {follower} reject, and which entries does it delete when it first accepts one?"
     );
     draft.ask(&question, &right.choice(), wrong, rng);
     Outcome::of(&mut draft, link);
@@ -96,6 +125,10 @@ pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) ->
             "[{follower}] rejected {}, until prevLogIndex was {shared}, where the logs agreed. Then it deleted {}.",
             count(right.rejections, "message", "messages"),
             entries(first, last)
+        ),
+        None if right.rejections > 0 => format!(
+            "[{follower}] rejected {}, until prevLogIndex was {shared}, its last index. It had no conflicting entry to delete.",
+            count(right.rejections, "message", "messages")
         ),
         None => format!(
             "{follower} accepted the first heartbeat, because it has {leader}'s #{shared}. [{follower} keeps {}] until \

@@ -96,17 +96,18 @@ fn wrong_choice(
     let wrong = Outcome::of(&mut draft.without(rule), candidate);
     let agreeing = right.voters.intersection(wrong.voters);
     let voter = right.voters.union(wrong.voters).difference(agreeing).iter().next()?;
-    let [its, theirs] = [voter, candidate].map(|server| draft.server(server).log().last());
+    let [voter_last, candidate_last] =
+        [voter, candidate].map(|server| draft.server(server).log().last());
     let reply = if rule == RuleName::LastTermFirst {
         format!(
             "That compares only lengths, but the last term counts first: {voter}'s #{} has term {}, and {candidate}'s #{} \
              has term {}",
-            its.index, its.term, theirs.index, theirs.term
+            voter_last.index, voter_last.term, candidate_last.index, candidate_last.term
         )
     } else {
         format!(
             "That demands a better log, but an equal one is enough: {voter} and {candidate} both end with #{} from term {}",
-            its.index, its.term
+            voter_last.index, voter_last.term
         )
     };
     Some(WrongChoice { text: wrong.choice(), reply, lesson: "lessons/who-may-win" })

@@ -183,7 +183,7 @@ impl LogTree {
     }
 
     /// The votes that a server gets if it asks all others.
-    pub(super) fn votes(&self, candidate: NodeId) -> Tally {
+    pub(crate) fn votes(&self, candidate: NodeId) -> Tally {
         let members = Config { voters: self.servers().collect() }.into();
         let voters = self.servers_where(|log| log <= self.log(candidate));
         Tally::for_members(candidate, members, Rules::ALL).of(voters)

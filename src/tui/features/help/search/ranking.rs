@@ -24,7 +24,7 @@ const REFERENCE_FACTOR: f32 = 0.85;
 /// The weight of a text that does not match the intent of the search.
 const OTHER_INTENT_FACTOR: f32 = 0.65;
 /// The weight of instructions for the very action that follows "how do I". The theory often has more of a question's
-/// other words. It is not weakened instead, because it is the right answer to "how to avoid split brain".
+/// other words. Lowering its score would be wrong, because it is the right answer to "how to avoid split brain".
 const INSTRUCTIONS_FACTOR: f32 = 1.6;
 /// The score of a term whose exact name was typed.
 const EXACT_TERM_SCORE: f32 = 1.45;
