@@ -33,11 +33,17 @@ const COMMANDS_THAT_YIELD: [&str; 6] =
     ["backup", "restore", "explain", "lesson", "challenge", "practice"];
 
 /// Words with which a student may look for the lessons.
-const COURSE_WORDS: &str = "challenge challenges course exam exams exercise exercises homework lesson problems progress \
+const COURSE_WORDS: &str = "challenge challenges course exam exams exercise exercises homework lesson problem problems progress \
     quiz quizzes study tour tutor tutorial tutorials";
 const COURSE_ADVICE: &str = "`granary-tui lessons` lists the lessons and challenges, `granary-tui lesson 1` or \
     `granary-tui challenge 1` opens one, `granary-tui practice` opens an exam problem, and the key L in the window \
     shows your progress";
+/// Words with which a teacher may look for something to print.
+const WORKSHEET_WORDS: &str = "handout handouts worksheet worksheets";
+const WORKSHEET_ADVICE: &str = "`granary-tui lessons --hand-out practice 41` prints a worksheet, and \
+    `granary-tui lessons --guide practice 41` its answer key; both take a lesson's number too";
+/// Options with which a teacher may ask the window for an answer key.
+const KEY_OPTIONS: [&str; 3] = ["--answers", "--guide", "--key"];
 /// Words with which a student may look for help with a task.
 const HINT_WORDS: &str = "answer answers hint hints solution solutions";
 const HINT_ADVICE: &str = "at a lesson's task, the key ? shows a hint, and n leads to the solution";
@@ -267,6 +273,8 @@ fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     let is_one_of = |words: &str| words.split(' ').any(|known| word.eq_ignore_ascii_case(known));
     let advice = if is_one_of(COURSE_WORDS) {
         COURSE_ADVICE.to_owned()
+    } else if is_one_of(WORKSHEET_WORDS) {
+        WORKSHEET_ADVICE.to_owned()
     } else if is_one_of(HINT_WORDS) {
         HINT_ADVICE.to_owned()
     } else if is_one_of(WINDOW_WORDS) {
@@ -312,6 +320,10 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     };
     if is_error {
         without_misleading_tip(&text, error, &args[1]).lines().for_each(output::print_error);
+        let asks_for_key = args.iter().any(|arg| KEY_OPTIONS.iter().any(|option| arg == option));
+        if error.kind() == ErrorKind::UnknownArgument && asks_for_key {
+            output::print_error(WORKSHEET_ADVICE);
+        }
         if error.kind() == ErrorKind::MissingRequiredArgument && args[1] == "run" {
             output::print_error(&format!("`run` needs a play; {WINDOW_ADVICE}"));
         }

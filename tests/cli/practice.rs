@@ -115,6 +115,18 @@ fn the_help_lists_lesson_challenge_and_practice_before_the_options() {
 }
 
 #[test]
+fn a_guessed_command_says_what_to_type() {
+    for (line, advice) in [
+        ("problem 42", "`granary-tui practice`"),
+        ("worksheet 5", "lessons --hand-out practice 41"),
+        ("practice 7 --guide", "lessons --guide practice 41"),
+    ] {
+        let ran = run(&words(line));
+        assert!(ran.code == 2 && ran.err.contains(advice), "{line}: {}", ran.err);
+    }
+}
+
+#[test]
 fn an_unknown_option_is_not_suggested_as_a_file() {
     let seed = run(&words("run --seed 42")).err;
     assert!(

@@ -91,7 +91,7 @@ fn shared_len(left: &[u64], right: &[u64]) -> usize {
 }
 
 fn votes(question: &str, before: &Spec, after: &Spec) -> Key {
-    let [candidate, term] = numbers(question)[..] else { panic!("{question}") };
+    let [candidate, term, _, _] = numbers(question)[..] else { panic!("{question}") };
     assert_eq!(before.servers[&candidate].term(), term);
     let choice = |grants: &dyn Fn(u64) -> bool| {
         let voters = before.servers.keys().filter(|id| **id != candidate && grants(**id));

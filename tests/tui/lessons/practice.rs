@@ -1,7 +1,7 @@
 //! Practice problems in the window: finding one, and reading every page of it at 80x24.
 
 use crate::support::effort::short_or_long;
-use crate::support::practice::problems;
+use crate::support::practice::{problems, questions};
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::assert_reads;
 use granary::play::pointing::without_pointing;
@@ -66,7 +66,7 @@ fn the_lesson_list_offers_a_random_problem_on_its_first_screen() {
     let open_at = |microseconds| {
         let mut window = TestWindow::of(3);
         window.app.now += microseconds;
-        window.keys("L").sees("Practice for an exam").keys("Up");
+        window.keys("L").sees("Practice problems for an exam").keys("Up");
         assert_reads(&mut window, "type :practice 41 for problem 41");
         window.keys("Enter");
         title(&window)
@@ -104,6 +104,30 @@ fn the_last_page_leads_to_the_next_problem() {
     window
         .press_until("PgDn", |it| it.status_line().contains("n opens the next one, practice 100"));
     window.keys("PgDn").sees("Practice 100 (Granary ");
+}
+
+#[test]
+fn the_last_page_has_the_score() {
+    let (_, play) = &problems()[6];
+    let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+    for (index, question) in questions(play).into_iter().enumerate() {
+        let guess = (question.right + usize::from(index == 3)) % question.choices.len();
+        window.press_until("PgDn", |it| it.is_at_question());
+        window.keys(&ANSWER_LETTERS[guess].to_lowercase().to_string());
+    }
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
+    assert_reads(&mut window, "You answered 4 of the 5 questions correctly.");
+}
+
+#[test]
+fn a_question_shows_neither_an_earlier_reply_nor_a_past_moment() {
+    for (_, play) in &problems()[..8] {
+        let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+        for _ in 0..5 {
+            window.press_until("PgDn", |it| it.is_at_question());
+            window.misses("append: reply").misses("IN PAST").keys("PgDn");
+        }
+    }
 }
 
 #[test]

@@ -121,6 +121,16 @@ impl<'a> Quiz<'a> {
         self.narrator.story.text_indexes().iter().any(|index| self.question(*index).is_some())
     }
 
+    /// How many of the open play's questions the student has answered correctly, and how many there are.
+    #[cfg(feature = "tui")]
+    pub(crate) fn score(self) -> (usize, usize) {
+        let texts = self.narrator.story.text_indexes().iter();
+        let results: Vec<_> = texts
+            .filter_map(|index| Some(self.guess_at(*index) == Some(self.question(*index)?.right)))
+            .collect();
+        (results.iter().filter(|is_right| **is_right).count(), results.len())
+    }
+
     /// Whether at most one question or task has been reached so far.
     pub(crate) fn is_first_question_or_task(self) -> bool {
         self.questions_and_tasks_so_far().nth(1).is_none()

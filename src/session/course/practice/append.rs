@@ -75,6 +75,7 @@ pub(super) fn question(
     let right = arrival.outcome();
 
     let mut draft = arrival.draft.clone();
+    draft.take_empty_step();
     draft.note(&arrival.introduction());
     draft.ask(&arrival.question(), &right.choice(), wrong.into_iter().flatten(), rng);
     let Replication { leader, follower } = link;

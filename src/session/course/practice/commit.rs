@@ -158,7 +158,7 @@ impl Reply {
         let itself = NodeSet::from_iter([leader]);
         let on_majority = self.highest_on_majority(itself);
         let fact = format!(
-            "{leader} knows that [{leader}'s #{on_majority}] is on {} of {} servers",
+            "By matchIndex, [{leader}'s #{on_majority}] is now on {} of {} servers, counting {leader}",
             self.followers_with(on_majority).union(itself).len(),
             draft.view().node_count()
         );

@@ -109,6 +109,12 @@ impl Draft {
         copy
     }
 
+    /// Writes a step that changes no server. The window draws the last step's message in bold, and calls a moment past
+    /// if `back` has just returned to it. Either would mislead beside a question.
+    pub(super) fn take_empty_step(&mut self) {
+        self.act("reset counters".to_owned());
+    }
+
     /// Returns a copy whose servers have forgotten a rule.
     pub(super) fn without(&self, rule: RuleName) -> Self {
         let mut copy = self.clone();

@@ -22,7 +22,6 @@ pub(super) struct Case {
 /// The entries that one election can lose, or else the safe ones. Entries whose fate takes several elections to
 /// explain are left out, because the reason would not fit on a page.
 pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
-    let safe_prefix = tree.safe_prefix();
     let servers: NodeSet = tree.servers().collect();
     let mut entries = Vec::new();
     for log in tree.servers().map(|server| tree.log(server)) {
@@ -37,7 +36,7 @@ pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case>
         let has_wanted_fate = if is_lost {
             tree.winners_without(entry).contains(rival)
         } else {
-            tree.has(safe_prefix, entry) && tree.log(rival) < entry
+            tree.log(rival) < entry && tree.has(tree.safe_prefix(), entry)
         };
         let is_on_majority = tree.votes(rival).of(holders).is_enough();
         (is_on_majority && has_wanted_fate).then_some(Case { entry, is_lost, holders, rival })
@@ -53,6 +52,7 @@ pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut Seed
         joined(holders)
     );
     let mut draft = start.clone();
+    draft.take_empty_step();
     if is_lost {
         let wrong = WrongChoice {
             text: IS_SAFE.to_owned(),
@@ -91,6 +91,9 @@ pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut Seed
         joined(holders)
     );
     let votes = draft.server(rival).votes().listed();
-    draft.answer(&answer, &format!("no leader and {rival} role=candidate votes={{{votes}}}"));
+    draft.answer(
+        &answer,
+        &format!("event vote-denied and no leader and {rival} role=candidate votes={{{votes}}}"),
+    );
     draft
 }

@@ -37,7 +37,7 @@ const NUMBER_MAX: u64 = 999_999_999_999;
 /// The highest number that is picked at random, so that it is easy to pass on.
 const RANDOM_NUMBER_MAX: u64 = 9_999;
 /// How many sets of logs are tried before a plan is given up. A few plans are impossible, or nearly so.
-const LOGS_PER_PLAN_MAX: usize = 2_000;
+const LOGS_PER_PLAN_MAX: usize = 1_000;
 const TITLE_PREFIX: &str = "Practice ";
 
 /// The assumptions of all questions. A worksheet prints them too.

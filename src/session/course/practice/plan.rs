@@ -74,11 +74,14 @@ impl Cast {
     /// Chooses servers whose logs are likely to suit the plan, or returns `None` if there are none. Most logs fail here,
     /// which is much quicker than running a cluster.
     pub(super) fn draw(tree: &LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
-        let loss = pick(rng, loss::cases(tree, plan.is_entry_lost))?;
+        let candidate =
+            pick(rng, tree.servers().filter(|it| votes::suits(tree, *it, plan.vote_rule)))?;
         let winners = tree.winners();
-        let winners_without_entry = winners.difference(loss.holders);
-        let candidates = tree.servers().filter(|it| !winners_without_entry.contains(*it));
-        let candidate = pick(rng, candidates.filter(|it| votes::suits(tree, *it, plan.vote_rule)))?;
+        let cases = loss::cases(tree, plan.is_entry_lost);
+        let loss = pick(
+            rng,
+            cases.filter(|it| it.holders.contains(candidate) || !winners.contains(candidate)),
+        )?;
         let leaders = winners.intersection(loss.holders).iter();
         let leaders: Vec<_> = leaders.filter(|it| tree.log(*it) != tree.log(candidate)).collect();
         let mut links = Vec::new();
@@ -91,7 +94,9 @@ impl Cast {
         links.retain(|link| link.follower != append.follower);
         let repair =
             *links.iter().find(|link| repair::Difference::of(tree, **link) == Some(plan.repair))?;
-        let committing_leader = pick(rng, leaders)?;
+        // The logs at the fourth question may show how the second one ends, if they have the same leader.
+        let other_leaders = leaders.into_iter().filter(|it| *it != append.leader);
+        let committing_leader = pick(rng, other_leaders).unwrap_or(append.leader);
         Some(Self { candidate, append, repair, committing_leader, loss })
     }
 }

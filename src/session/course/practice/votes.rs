@@ -60,8 +60,8 @@ pub(super) fn question(
     let wrong = RULES.map(|rule| wrong_choice(&draft, candidate, right, rule));
     let term = draft.term(candidate);
     let question = format!(
-        "[{candidate}] starts an election for term {term}, and no message is lost. Which other servers vote for it, \
-         and does it win?"
+        "[{candidate}] starts an election for term {term}, and no message is lost. Which other servers vote for \
+         {candidate}, and does {candidate} win?"
     );
     draft.ask(&question, &right.choice(), wrong.into_iter().flatten(), rng);
 
@@ -69,19 +69,29 @@ pub(super) fn question(
     let votes = draft.server(candidate).votes();
     let all: NodeSet = draft.view().nodes().map(|node| node.id()).collect();
     let refusers = all.difference(votes);
-    let refusals = match refusers.len() {
-        0 => format!("No log is more up-to-date than {candidate}'s."),
-        1 => format!("Only [{}] has a more up-to-date log, and refuses.", joined(refusers)),
-        _ => format!("[{}] have more up-to-date logs, and refuse.", joined(refusers)),
+    let support = match right.voters.len() {
+        0 => format!("No other server votes for {candidate}"),
+        1 => format!("{} votes for {candidate}", joined(right.voters)),
+        _ => format!("{} vote for {candidate}", joined(right.voters)),
+    };
+    let (refusals, event) = match refusers.len() {
+        0 => (format!("No log is more up-to-date than {candidate}'s"), "vote-granted"),
+        1 => (
+            format!("[{}] has a more up-to-date log, and refuses", joined(refusers)),
+            "vote-denied",
+        ),
+        _ => {
+            (format!("[{}] have more up-to-date logs, and refuse", joined(refusers)), "vote-denied")
+        }
     };
     let (result, role) = if right.wins { ("wins", "leader") } else { ("loses", "candidate") };
     draft.answer(
         &format!(
-            "{refusals} So {candidate} {result}, with {} of {} votes, counting its own.",
+            "{support}. With its own vote, it has {} of {}, and {result}. {refusals}.",
             votes.len(),
             all.len()
         ),
-        &format!("{candidate} role={role} votes={{{}}}", votes.listed()),
+        &format!("event {event} and {candidate} role={role} votes={{{}}}", votes.listed()),
     );
     Some(draft)
 }

@@ -5,6 +5,7 @@
 use super::task_rows;
 use crate::raft::node::event::words::Wording;
 use crate::session::course::lesson::last_sentence;
+use crate::session::course::practice::Problem;
 use crate::session::simulation::OpenPlay;
 use crate::session::story::auto_narration::StoryStop;
 use crate::session::story::surprises::{self, Remedy, Surprise};
@@ -226,7 +227,19 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     if shows_all_replies {
         rows.extend(reply_rows(simulation, position, guess));
     }
+    if let Some(score) = practice_score(simulation).filter(|_| !view.ui.presents) {
+        rows.extend([SheetRow::blank(), SheetRow::Text(score)]);
+    }
     rows
+}
+
+/// The student's score, on the last page of a practice problem.
+fn practice_score(simulation: &Simulation) -> Option<String> {
+    let (open, _) = simulation.play()?;
+    Problem::with_title(&open.name)?;
+    simulation.text_counts().filter(|texts| texts.told == texts.all)?;
+    let (right, all) = simulation.quiz().score();
+    Some(format!("You answered {right} of the {all} questions correctly."))
 }
 
 /// The latest event during the animation to a text. Routine events pass too quickly to read.

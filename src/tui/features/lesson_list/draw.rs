@@ -29,7 +29,7 @@ const ABOUT_NEW_CLUSTER: &str =
     "Five servers, and nothing has happened yet. Enter opens it; u goes back to this run.";
 
 /// The entry for a generated problem.
-const PRACTICE_TITLE: &str = "Practice for an exam";
+const PRACTICE_TITLE: &str = "Practice problems for an exam";
 const ABOUT_PRACTICE: &str = "Five exam questions about random logs. Enter opens a new problem each time. Outside \
     this list, type :practice 41 for problem 41.";
 
