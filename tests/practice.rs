@@ -51,6 +51,9 @@ fn nine_problems_in_ten_have_different_logs_even_if_the_servers_are_renamed() {
     assert!(different.len() * 10 >= problems().len() * 9);
 }
 
+/// Ranks a choice by its index and its text.
+type Rank<'a> = &'a dyn Fn(usize, &str) -> i32;
+
 /// The score of a student who picks one of the choices with the highest rank, in percent.
 fn score(questions: &[&Question], rank: impl Fn(usize, &str) -> i32) -> f64 {
     let mut total = 0.0;
@@ -71,7 +74,7 @@ fn score(questions: &[&Question], rank: impl Fn(usize, &str) -> i32) -> f64 {
 #[test]
 fn neither_the_position_nor_the_length_of_a_choice_gives_the_answer_away() {
     let length = |text: &str| i32::try_from(text.len()).expect("a choice is short");
-    let strategies: [(&str, &dyn Fn(usize, &str) -> i32); 6] = [
+    let strategies: [(&str, Rank<'_>); 6] = [
         ("A", &|index, _| (index == 0).into()),
         ("B", &|index, _| (index == 1).into()),
         ("C", &|index, _| (index == 2).into()),

@@ -116,7 +116,9 @@ fn print_state(number: usize, view: ClusterView<'_>, out: &mut Output) {
     out.line("");
     out.line(&format!("     The servers at question {number}, with the term of each log entry:"));
     out.line("");
-    state_table::lines(view).iter().for_each(|line| out.line(line));
+    for line in state_table::lines(view) {
+        out.line(&line);
+    }
 }
 
 fn print_heading(title: Option<String>, out: &mut Output) {

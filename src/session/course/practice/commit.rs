@@ -7,6 +7,7 @@ use crate::raft::node::event::words::entries;
 use crate::raft::node::{RuleName, Rules, Tally};
 use crate::raft::rng::SeededRng;
 use crate::raft::text::join_with;
+use crate::sim::cluster::NodeView;
 
 /// The most entries that the leader appends, and how often it appends one while a reply is in flight.
 const WRITES_MAX: u64 = 3;
@@ -45,7 +46,7 @@ fn try_order(
     let first_own = draft.server(leader).log().last_index().next();
     let mut writes = 0;
     loop {
-        let servers = draft.view().nodes().map(|node| node.id());
+        let servers = draft.view().nodes().map(NodeView::id);
         let waiting = servers.filter(|it| draft.next_message(leader, *it).is_some());
         let follower = pick(rng, waiting)?;
         draft.deliver(leader, follower);
@@ -79,7 +80,7 @@ impl Reply {
     }
 
     fn followers(&self) -> impl Iterator<Item = NodeId> {
-        self.draft.view().nodes().map(|node| node.id()).filter(|it| *it != self.leader)
+        self.draft.view().nodes().map(NodeView::id).filter(|it| *it != self.leader)
     }
 
     /// The followers that the leader knows to have an entry, once the reply has arrived.

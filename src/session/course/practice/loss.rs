@@ -33,13 +33,15 @@ pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case>
         let holders = tree.servers_where(|log| tree.has(log, entry));
         let others = servers.difference(holders);
         let rival = others.iter().max_by_key(|server| tree.log(*server))?;
+        if !tree.votes(rival).of(holders).is_enough() {
+            return None;
+        }
         let has_wanted_fate = if is_lost {
             tree.winners_without(entry).contains(rival)
         } else {
             tree.log(rival) < entry && tree.has(tree.safe_prefix(), entry)
         };
-        let is_on_majority = tree.votes(rival).of(holders).is_enough();
-        (is_on_majority && has_wanted_fate).then_some(Case { entry, is_lost, holders, rival })
+        has_wanted_fate.then_some(Case { entry, is_lost, holders, rival })
     })
 }
 

@@ -36,8 +36,8 @@ pub const PRACTICE: &str = "practice";
 const NUMBER_MAX: u64 = 999_999_999_999;
 /// The highest number that is picked at random, so that it is easy to pass on.
 const RANDOM_NUMBER_MAX: u64 = 9_999;
-/// How many sets of logs are tried before a plan is given up. A few plans are impossible, or nearly so.
-const LOGS_PER_PLAN_MAX: usize = 1_000;
+/// How many sets of logs are tried before a plan is simplified. A few plans are impossible, or nearly so.
+const LOGS_PER_PLAN_MAX: usize = 600;
 const TITLE_PREFIX: &str = "Practice ";
 
 /// The assumptions of all questions. A worksheet prints them too.
@@ -65,11 +65,10 @@ impl Problem {
             return Some(Ok(Self::random(entropy)));
         }
         // Any other name, such as `practice-notes`, `practice3` or `practice 41.play`, is that of a file.
+        let is_path = argument.contains(".play") || argument.contains('/');
         let is_problem = match rest.chars().next()? {
             '-' => is_number(argument),
-            first => {
-                first.is_whitespace() && !argument.ends_with(".play") && !argument.contains('/')
-            }
+            first => first.is_whitespace() && !is_path,
         };
         is_problem.then(|| match argument.parse() {
             Ok(number) if is_number(argument) && number <= NUMBER_MAX => Ok(Self { number }),
@@ -104,9 +103,11 @@ impl Problem {
     /// Generates the text of the problem's play.
     pub fn text(self) -> String {
         let mut rng = rng(self.number);
+        let mut plan = Plan::draw(&mut rng);
         let (mut lines, questions) = loop {
-            if let Some(problem) = self.try_plan(&Plan::draw(&mut rng), &mut rng) {
-                break problem;
+            match self.try_plan(&plan, &mut rng) {
+                Some(problem) => break problem,
+                None => plan = plan.simplified(&mut rng),
             }
         };
         lines.push(format!("mark {FIRST_LOGS}"));

@@ -35,9 +35,9 @@ pub(super) struct Cast {
 
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        let servers = if rng.percent(70) { 5 } else { 3 };
+        let servers = if rng.percent(60) { 5 } else { 3 };
         // If two of three logs were equal, there would be too few repairs to ask about.
-        let has_equal_logs = servers == 5 && rng.percent(40);
+        let has_equal_logs = servers == 5 && rng.percent(50);
         Self {
             servers,
             vote_rule: if has_equal_logs {
@@ -49,6 +49,18 @@ impl Plan {
             repair: repair::Difference::draw(rng),
             does_commit_advance: rng.percent(50),
             is_entry_lost: rng.percent(50),
+        }
+    }
+
+    /// Returns a plan that many logs suit. It keeps the answers to the last two questions, so that those stay balanced.
+    pub(super) fn simplified(self, rng: &mut SeededRng) -> Self {
+        let append_rules = [RuleName::EntriesFollowMatch, RuleName::ConflictReplaced];
+        Self {
+            servers: 5,
+            vote_rule: RuleName::LastTermFirst,
+            append_rule: pick(rng, append_rules).expect("there are rules"),
+            repair: repair::Difference::Conflict,
+            ..self
         }
     }
 

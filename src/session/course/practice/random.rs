@@ -10,5 +10,9 @@ pub(super) fn pick<T>(rng: &mut SeededRng, items: impl IntoIterator<Item = T>) -
 }
 
 pub(super) fn shuffle<T>(rng: &mut SeededRng, items: &mut [T]) {
-    items.sort_by_cached_key(|_| rng.bits());
+    // The shuffle in `rand` may give another order in another version of that crate.
+    for last in (1..items.len()).rev() {
+        let other = rng.range(0..=last as u64);
+        items.swap(last, usize::try_from(other).expect("it is an index of the slice"));
+    }
 }

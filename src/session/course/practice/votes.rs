@@ -4,6 +4,7 @@ use super::draft::{Draft, WrongChoice};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::{Role, RuleName};
 use crate::raft::rng::SeededRng;
+use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::{LogTree, joined};
 
 /// The rules that a student may forget.
@@ -24,7 +25,7 @@ impl Outcome {
         let others = draft.view().nodes().filter(|node| node.id() != candidate);
         let voters = others.filter(|node| node.hard_state().vote == Some(candidate));
         Self {
-            voters: voters.map(|node| node.id()).collect(),
+            voters: voters.map(NodeView::id).collect(),
             wins: draft.server(candidate).role() == Some(Role::Leader),
         }
     }
@@ -67,7 +68,7 @@ pub(super) fn question(
 
     draft.count_votes(candidate);
     let votes = draft.server(candidate).votes();
-    let all: NodeSet = draft.view().nodes().map(|node| node.id()).collect();
+    let all: NodeSet = draft.view().nodes().map(NodeView::id).collect();
     let refusers = all.difference(votes);
     let support = match right.voters.len() {
         0 => format!("No other server votes for {candidate}"),
