@@ -31,10 +31,13 @@ pub fn join_first_words(args: &mut Vec<OsString>) -> Result<(), String> {
         words.map(|word| word.strip_prefix("--").filter(|it| KINDS.contains(it)).unwrap_or(word));
     let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
     let word_count = words.len();
-    // A single argument may be a file, even if its name has spaces.
-    let wants_help = args.iter().any(|arg| arg == "-h" || arg == "--help");
-    if word_count == 1 && (wants_help || sources::is_file(words[0].as_ref())) {
-        return Ok(());
+    // A single argument may be a file, even if its name has spaces. Only `practice` is a whole name by itself.
+    if let [word] = words[..] {
+        let is_practice = [PRACTICE, "practise"].iter().any(|it| word.eq_ignore_ascii_case(it));
+        let wants_help = args.iter().any(|arg| arg == "-h" || arg == "--help");
+        if !is_practice || wants_help || sources::is_file(word.as_ref()) {
+            return Ok(());
+        }
     }
     let Some(name) = sources::built_in_name(&words.join(" ")) else { return Ok(()) };
     args.splice(1..=word_count, [name?.into()]);
