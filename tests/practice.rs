@@ -7,7 +7,7 @@ use granary::cluster::Setup;
 use granary::play::pointing::without_pointing;
 use granary::play::{Instruction, LogLiteral, Question, Statement};
 use granary::session::{BUDGET, NoObserver, Verdict, run_play};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[test]
 fn every_problem_passes_and_starts_from_logs_that_can_occur() {
@@ -104,6 +104,23 @@ fn neither_the_position_nor_the_length_of_a_choice_gives_the_answer_away() {
     assert!(biases.is_empty(), "{biases:#?}");
 }
 
+#[test]
+fn an_offered_rejection_is_often_right_and_often_wrong_whatever_the_number_of_choices() {
+    let is_rejection = |text: &str| text.starts_with("It rejects");
+    let mut by_choice_count: BTreeMap<usize, Vec<&Question>> = BTreeMap::new();
+    for question in problems().iter().map(|(_, play)| &**questions(play)[1]) {
+        if question.choices.iter().any(|choice| is_rejection(&choice.text)) {
+            by_choice_count.entry(question.choices.len()).or_default().push(question);
+        }
+    }
+    assert!(!by_choice_count.is_empty());
+    for (count, questions) in by_choice_count {
+        let percent = score(&questions, |_, text| is_rejection(text).into());
+        println!("with {count} choices, {percent:.0}% of the rejections are right");
+        assert!((25.0..=75.0).contains(&percent), "{count} choices: {percent}");
+    }
+}
+
 /// A teacher assigns a problem by its number. The checksum may change only with the version.
 #[test]
 fn a_number_gives_the_same_problem_on_every_machine() {
@@ -112,7 +129,7 @@ fn a_number_gives_the_same_problem_on_every_machine() {
     assert!(
         texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
     );
-    assert_eq!(crc32fast::hash(texts.as_bytes()), 2_748_277_897);
+    assert_eq!(crc32fast::hash(texts.as_bytes()), 3_729_956_459);
 }
 
 /// On paper, a leader without that entry in an earlier question would show that the entry can be lost.
@@ -121,6 +138,7 @@ fn no_earlier_question_shows_a_winner_without_the_entry_of_the_last() {
     for (number, play) in problems() {
         let last = &questions(play)[4].text;
         let (holders, _) = last.split_once(" have #").expect("it names the servers with the entry");
+        let mut winner_count = 0;
         for statement in &play.statements {
             let Some(text) = statement.what.words().map(|text| without_pointing(text)) else {
                 continue;
@@ -128,6 +146,8 @@ fn no_earlier_question_shows_a_winner_without_the_entry_of_the_last() {
             let Some((before, _)) = text.split_once(" wins term ") else { continue };
             let winner = before.rsplit(' ').next().expect("it has a word");
             assert!(holders.contains(winner), "{number}: {text} {last}");
+            winner_count += 1;
         }
+        assert_eq!(winner_count, 3, "{number}");
     }
 }

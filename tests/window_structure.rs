@@ -210,6 +210,7 @@ fn one_file_reads_the_prose_of_a_play() {
     let for_keywords = [
         ".text_for_current_moment(",
         ".text_before_question(",
+        ".text_after_reply(",
         ".text_around_question(",
         ".past_notes(",
     ];

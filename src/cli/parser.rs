@@ -24,6 +24,7 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
+use granary::session::course::practice::Problem;
 use granary::text::{visible, visible_bytes};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -43,7 +44,9 @@ const WORKSHEET_WORDS: &str = "handout handouts worksheet worksheets";
 const WORKSHEET_ADVICE: &str = "`granary-tui lessons --hand-out practice 41` prints a worksheet, and \
     `granary-tui lessons --guide practice 41` its answer key; both take a lesson's number too";
 /// Options with which a teacher may ask the window for an answer key.
-const KEY_OPTIONS: [&str; 3] = ["--answers", "--guide", "--key"];
+const KEY_OPTIONS: [&str; 4] = ["--answers", "--answer-key", "--guide", "--key"];
+const PROBLEM_ADVICE: &str = "a problem has its own servers and seed; to choose one, type its number directly after \
+    `practice`, as in `granary-tui practice 41`";
 /// Words with which a student may look for help with a task.
 const HINT_WORDS: &str = "answer answers hint hints solution solutions";
 const HINT_ADVICE: &str = "at a lesson's task, the key ? shows a hint, and n leads to the solution";
@@ -186,7 +189,13 @@ pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
         output::print_error(&message);
         return Err(USAGE_ERROR);
     }
-    try_parse(&args).map_err(|error| print_response(&error, &args))
+    try_parse(&args).map_err(|error| {
+        let exit_code = print_response(&error, &args);
+        if let Some(advice) = advice_after(&error, &args) {
+            output::print_error(&advice);
+        }
+        exit_code
+    })
 }
 
 fn try_parse(args: &[OsString]) -> Result<Cli, clap::Error> {
@@ -207,7 +216,7 @@ fn join_play_names(args: &mut Vec<OsString>) -> Result<(), String> {
     play_words::join_first_words(args)?;
     if first == "run" || first == "grade" {
         // These commands take any number of files, so the words are separate only if both are files.
-        play_words::join_numbered(args, |_, kind| sources::is_file(kind.as_ref()));
+        play_words::join_numbered(args, |_, kind| sources::is_on_disk(kind.as_ref()));
     } else if ["plays", "lessons", "find"].contains(&first.as_str()) || first.starts_with('-') {
         // The first word may be the value of an option, as in `--at lesson 2`.
         play_words::join_numbered(args, |args, _| Cli::try_parse_from(args).is_ok());
@@ -267,7 +276,8 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
 /// name.
 fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     let word = args.get(1)?.to_str()?;
-    if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
+    let is_play = || sources::exists(word.as_ref()) || sources::built_in_name(word).is_some();
+    if word.starts_with('-') || CliCommand::has_subcommand(word) || is_play() {
         return None;
     }
     let is_one_of = |words: &str| words.split(' ').any(|known| word.eq_ignore_ascii_case(known));
@@ -320,13 +330,6 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     };
     if is_error {
         without_misleading_tip(&text, error, &args[1]).lines().for_each(output::print_error);
-        let asks_for_key = args.iter().any(|arg| KEY_OPTIONS.iter().any(|option| arg == option));
-        if error.kind() == ErrorKind::UnknownArgument && asks_for_key {
-            output::print_error(WORKSHEET_ADVICE);
-        }
-        if error.kind() == ErrorKind::MissingRequiredArgument && args[1] == "run" {
-            output::print_error(&format!("`run` needs a play; {WINDOW_ADVICE}"));
-        }
         return USAGE_ERROR;
     }
     let mut out = Output::with_pager();
@@ -335,11 +338,31 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     SUCCESS
 }
 
+/// Returns what to type instead, for the common mistakes that clap's error does not explain.
+fn advice_after(error: &clap::Error, args: &[OsString]) -> Option<String> {
+    let first = args.get(1)?.to_str()?;
+    let has_any = |options: &[&str]| args.iter().any(|arg| options.iter().any(|it| arg == it));
+    let has_extra_word = error.get(ContextKind::InvalidSubcommand).is_some();
+    match error.kind() {
+        ErrorKind::MissingRequiredArgument if first == "run" => {
+            Some(format!("`run` needs a play; {WINDOW_ADVICE}"))
+        }
+        ErrorKind::UnknownArgument if has_any(&KEY_OPTIONS) => {
+            let is_other_command = first != "lessons" && CliCommand::has_subcommand(first);
+            (!is_other_command).then(|| WORKSHEET_ADVICE.to_owned())
+        }
+        ErrorKind::ArgumentConflict if has_extra_word || has_any(&["--seed", "--nodes", "-n"]) => {
+            Problem::with_name(first).map(|_| PROBLEM_ADVICE.to_owned())
+        }
+        _ => None,
+    }
+}
+
 /// For an unknown option, clap suggests passing it as a value after `--`. That helps only if a file has that name, or if
 /// the command takes a program's arguments or free text.
 fn without_misleading_tip(text: &str, error: &clap::Error, command: &OsStr) -> String {
     let option = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();
-    if command == "drive" || command == "explain" || sources::is_file(option.as_ref()) {
+    if command == "drive" || command == "explain" || sources::is_on_disk(option.as_ref()) {
         return text.to_owned();
     }
     let better_tip = (command == "run" && option == "--seed").then_some(SEED_TIP);

@@ -8,7 +8,7 @@ use granary::session::course::practice::PRACTICE;
 use std::ffi::OsString;
 
 /// The words that begin the name of a numbered play.
-const KINDS: [&str; 3] = ["lesson", "challenge", PRACTICE];
+const KINDS: [&str; 4] = ["lesson", "challenge", PRACTICE, "practise"];
 
 /// Rewrites `granary-tui figure 7` as `granary-tui figure-7`. This is unambiguous, because the window takes only one
 /// file.
@@ -31,11 +31,10 @@ pub fn join_first_words(args: &mut Vec<OsString>) -> Result<(), String> {
         words.map(|word| word.strip_prefix("--").filter(|it| KINDS.contains(it)).unwrap_or(word));
     let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
     let word_count = words.len();
-    // A single argument may be a file, even if its name has spaces. Only `practice` is a whole name by itself.
+    // A single argument is resolved when it is read, unless the parser would take it for the command `practice`.
     if let [word] = words[..] {
-        let is_practice = [PRACTICE, "practise"].iter().any(|it| word.eq_ignore_ascii_case(it));
         let wants_help = args.iter().any(|arg| arg == "-h" || arg == "--help");
-        if !is_practice || wants_help || sources::is_file(word.as_ref()) {
+        if word != PRACTICE || wants_help || sources::is_on_disk(word.as_ref()) {
             return Ok(());
         }
     }
@@ -52,7 +51,7 @@ pub fn join_numbered(args: &mut Vec<OsString>, are_separate: impl Fn(&[OsString]
         if let (Some(kind), Some(number)) = (kind.to_str(), number.to_str())
             && KINDS.iter().any(|known| kind.eq_ignore_ascii_case(known))
             && is_number(number)
-            && !(sources::is_file(number.as_ref()) && are_separate(args, kind))
+            && !(sources::is_on_disk(number.as_ref()) && are_separate(args, kind))
         {
             args[index] = format!("{kind} {number}").into();
             args.remove(index + 1);

@@ -22,7 +22,7 @@ fn run_in(folder: &Folder, line: &str) -> RunOutput {
 
 #[test]
 fn a_problem_can_be_named_wherever_a_play_can() {
-    for name in ["practice 73", "practice-73", "Practice 073"] {
+    for name in ["practice 73", "practice-73", "Practice 073", "practise 73"] {
         assert_eq!(output(&format!("plays {name}")), problem_text(73));
         assert_eq!(output(&format!("run --quiet {name}")), "ok practice 73\n");
         for command in ["{} --print", "--print {}", "{} --hand-out", "lessons --guide {}"] {
@@ -81,7 +81,7 @@ fn a_missing_file_is_not_taken_for_a_problem_or_a_lesson() {
         assert_eq!((ran.code, ran.out.contains("ok ")), (2, false), "{line}: {}", ran.out);
     }
     let graded = run(&words("grade challenge 1 2")).out;
-    assert!(graded.contains("there is no file"), "{graded}");
+    assert!(graded.contains(" 2 ") && graded.contains("there is no file"), "{graded}");
 }
 
 #[test]
@@ -120,10 +120,14 @@ fn a_guessed_command_says_what_to_type() {
         ("problem 42", "`granary-tui practice`"),
         ("worksheet 5", "lessons --hand-out practice 41"),
         ("practice 7 --guide", "lessons --guide practice 41"),
+        ("practice 7 --answer-key", "lessons --guide practice 41"),
+        ("practice --seed 4", "directly after `practice`"),
+        ("practice --print 58", "directly after `practice`"),
     ] {
         let ran = run(&words(line));
         assert!(ran.code == 2 && ran.err.contains(advice), "{line}: {}", ran.err);
     }
+    assert!(!run(&words("grade --key a b")).err.contains("practice"));
 }
 
 #[test]
@@ -181,7 +185,45 @@ fn a_worksheet_wraps_wide_logs_and_shows_the_end_of_long_ones() {
         ask \"Who can win?\" | *\"s1\" | \"s2\"; answer \"s1.\"";
     let sheet = run_in(&Folder::with(&[("long.play", play)]), "lessons --hand-out long.play").out;
     assert!(sheet.lines().all(|line| line.chars().count() <= 80), "{sheet}");
-    for text in ["last index", "#862 ", "#901", "2 Owner=Grace", "up to #861 are not shown"] {
+    for text in [
+        "last index",
+        "#862 ",
+        "#901",
+        "2 Owner=Grace",
+        "logs continue",
+        "up to #861 are not shown",
+    ] {
         assert!(sheet.contains(text), "{text}: {sheet}");
     }
+}
+
+#[test]
+fn a_problem_with_a_new_title_has_the_same_worksheet() {
+    let text = problem_text(612);
+    let (_, body) = text.split_once('\n').expect("the title comes first");
+    let renamed = format!("title \"Spring midterm\"\n{body}");
+    let folder = Folder::with(&[("exam.play", renamed.as_bytes())]);
+    let sheet = run_in(&folder, "lessons --hand-out exam.play").out;
+    let original = output("lessons --hand-out practice 612");
+    assert!(sheet.lines().skip(1).eq(original.lines().skip(1)), "{sheet}");
+}
+
+/// Lesson 6 asks for that value.
+#[test]
+fn a_worksheet_has_no_commit_index_for_a_server_that_is_down() {
+    let sheet = output("lessons --hand-out 6");
+    let row = sheet.lines().find(|line| line.contains("s3  down")).expect("s3 has crashed");
+    assert!(!row.contains(" 0 "), "{sheet}");
+}
+
+#[test]
+fn the_worksheet_of_figure_8_has_logs_to_fill_in() {
+    assert!(output("lessons --hand-out 11").contains("What do they hold in the end?"));
+}
+
+#[test]
+fn handing_out_a_problem_as_a_play_warns_that_it_has_the_answers() {
+    let ran = run(&words("plays --hand-out practice 96"));
+    assert_eq!((ran.code, ran.out), (0, problem_text(96)));
+    assert!(ran.err.contains("granary-tui lessons --hand-out"), "{}", ran.err);
 }

@@ -20,6 +20,7 @@ struct Key {
 #[test]
 fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_names() {
     let mut mistakes_seen = BTreeSet::new();
+    let mut quoted_count = 0;
     for (number, play) in problems() {
         let states = states_at_texts(play).unwrap_or_else(|why| panic!("{number}: {why:?}"));
         let mut keys = [votes, append, repair, commit, loss].into_iter();
@@ -27,11 +28,12 @@ fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_
             let [(Instruction::Ask(question), before), (_, after)] = pair else { continue };
             let key = keys.next().expect("there are five questions");
             let key = key(&without_pointing(&question.text), before, after);
-            check_quoted_entries(question, before, *number);
+            quoted_count += check_quoted_entries(question, before, *number);
             mistakes_seen.extend(check(question, &key, *number));
         }
         assert!(keys.next().is_none(), "{number}");
     }
+    assert!(quoted_count >= problems().len(), "{quoted_count}");
     assert_eq!(mistakes_seen.len(), 14, "{mistakes_seen:#?}");
 }
 
@@ -53,8 +55,9 @@ fn check(question: &Question, key: &Key, number: u64) -> Vec<&'static str> {
     used
 }
 
-/// Checks each entry that a reply quotes with its term, as in `s2's #5 has term 3`.
-fn check_quoted_entries(question: &Question, before: &Spec, number: u64) {
+/// Checks each entry that a reply quotes with its term, as in `s2's #5 has term 3`. Returns their number.
+fn check_quoted_entries(question: &Question, before: &Spec, number: u64) -> usize {
+    let mut count = 0;
     for reply in question.choices.iter().filter_map(|choice| choice.reply.as_deref()) {
         let words: Vec<_> = reply.split(' ').collect();
         for start in 0..words.len() {
@@ -66,9 +69,11 @@ fn check_quoted_entries(question: &Question, before: &Spec, number: u64) {
             if let [server, index, term] = numbers(&format!("{owner} {index} {term}"))[..] {
                 let actual = before.servers[&server].memory.term_at(index);
                 assert!(!owner.ends_with("'s") || actual == Some(term), "{number}: {reply}");
+                count += 1;
             }
         }
     }
+    count
 }
 
 /// The numbers in a text, including those in the names of servers.
@@ -99,7 +104,7 @@ fn votes(question: &str, before: &Spec, after: &Spec) -> Key {
         let result = if 2 * (names.len() + 1) > before.servers.len() { "wins" } else { "loses" };
         let last = names.pop().unwrap_or("None".to_owned());
         let list = if names.is_empty() { last } else { format!("{} and {last}", names.join(", ")) };
-        format!("{list}; it {result}")
+        format!("{list}; s{candidate} {result}")
     };
     let right = choice(&|id| after.servers[&id].memory.vote == Some(candidate));
     assert_eq!(right.ends_with("wins"), after.servers[&candidate].role == Role::Leader);
@@ -163,7 +168,7 @@ fn repair(question: &str, before: &Spec, after: &Spec) -> Key {
             1 => format!("#{}", old.len()),
             _ => format!("#{}-{}", kept + 1, old.len()),
         };
-        format!("Rejects {rejections}; deletes {deleted}")
+        format!("Rejections: {rejections}; deletes {deleted}")
     };
     // Each rejection lowers nextIndex by one, and the reply that accepts is still in flight.
     let next_index = |spec: &Spec| place(spec.servers[&leader].followers[&follower].next);
@@ -173,7 +178,7 @@ fn repair(question: &str, before: &Spec, after: &Spec) -> Key {
     let leaders_log = log(before, leader);
     let shared = shared_len(&old, &leaders_log);
     let mut mistakes =
-        vec![("That counts a rejection per extra entry", choice(old.len() - shared, shared))];
+        vec![("That counts one rejection per entry", choice(old.len() - shared, shared))];
     if old.len() > leaders_log.len() {
         mistakes.push(("That keeps the longer log", choice(rejections, old.len())));
     }
@@ -209,7 +214,7 @@ fn commit(question: &str, before: &Spec, after: &Spec) -> Key {
 }
 
 fn loss(question: &str, before: &Spec, after: &Spec) -> Key {
-    const YES: &str = "Yes: a later leader may lack it";
+    const YES: &str = "Yes: a later leader may replace it";
     const NO: &str = "No: every later leader has it";
     let stated = numbers(question);
     let [ref named @ .., index, term] = stated[..] else { panic!("{question}") };
@@ -229,6 +234,6 @@ fn loss(question: &str, before: &Spec, after: &Spec) -> Key {
     // other log either with the entry or as a prefix that ends before it.
     let mut others = before.servers.keys().filter(|id| !named.contains(id));
     assert!(others.all(|id| log_end(before, *id) < (term, index)), "{question}");
-    let mistakes = vec![("That assumes that every server needs it", YES.to_owned())];
+    let mistakes = vec![("That assumes that an entry is safe only once all", YES.to_owned())];
     Key { right: NO.to_owned(), mistakes }
 }

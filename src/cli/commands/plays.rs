@@ -2,7 +2,7 @@
 
 use super::lessons::{check_passes, parse_shipped};
 use crate::cli::exit::SUCCESS;
-use crate::cli::output::Output;
+use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
 use anyhow::{Context, Error, Result, anyhow, bail};
@@ -10,6 +10,8 @@ use clap::{Args, ValueHint};
 use granary::node::RULES;
 use granary::play::{Instruction, Play, parse_play};
 use granary::session::course::grading::Exercise;
+use granary::session::course::practice;
+use granary::session::saved::saving::shell_word;
 use granary::session::{CHALLENGES, LESSONS, SHIPPED};
 use granary::text::visible;
 use std::ffi::{OsStr, OsString};
@@ -103,6 +105,12 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     parse_play(&hand_out).map_err(|error| {
         anyhow!("the solution must be on separate lines, below the part that students get: {error}")
     })?;
+    if practice::is_problem(&play) {
+        output::print_error(&format!(
+            "warning: this play contains its answers; `granary-tui lessons --hand-out {}` prints a worksheet without them",
+            shell_word(&name)
+        ));
+    }
     Output::open().write_raw(hand_out.as_bytes());
     Ok(SUCCESS)
 }

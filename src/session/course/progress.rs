@@ -29,7 +29,7 @@ pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 const REVIEW_MAX: usize = 5;
 
 /// The lessons that are longer than in an earlier release. Each row has the lesson's short name, its earlier number of
-/// texts, and the present numbers of the added texts, in ascending order.
+/// texts, and the positions of the added texts in the current lesson, in ascending order.
 const ADDED_TEXTS: &[(&str, usize, &[usize])] = &[
     ("what-a-log-is-for", 17, &[12]),
     ("first-election", 16, &[8, 12, 13]),

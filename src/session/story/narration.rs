@@ -102,6 +102,12 @@ impl Simulation {
         if self.history.is_at(moment) { self.narrator().text_at(index) } else { None }
     }
 
+    /// If the page is the reply to a wrong guess, returns the answer that follows it.
+    pub(crate) fn text_after_reply(&self) -> Option<&str> {
+        let Page::Reply(answer) = self.page()? else { return None };
+        self.narrator().text_at(answer)
+    }
+
     /// If the page is a question, returns the preceding text, provided that the cluster has not changed since.
     pub(crate) fn text_before_question(&self) -> Option<&str> {
         let Page::Question(index) = self.page()? else { return None };
@@ -114,7 +120,7 @@ impl Simulation {
     /// Whether the page is the first text since the cluster changed, or a question right after that text.
     pub(crate) fn is_first_text_of_moment(&self) -> bool {
         let (index, skipped_texts) = match self.page() {
-            Some(Page::Text(index)) => (index, 0),
+            Some(Page::Text(index) | Page::Reply(index)) => (index, 0),
             Some(Page::Question(index)) if self.text_before_question().is_some() => (index, 1),
             _ => return false,
         };

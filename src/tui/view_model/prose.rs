@@ -24,17 +24,16 @@ pub(super) struct Prose<'a>(&'a str);
 impl<'a> Prose<'a> {
     /// The text on the screen, if the cluster is still at the moment that it describes.
     fn on_screen(view: &View<'a>) -> Option<Self> {
-        let is_text_shown = view.ui.top_pane() == Some(Pane::Text) && !view.shows_only_logs();
-        if is_text_shown { view.simulation.text_for_current_moment().map(Self) } else { None }
+        if is_text_shown(view) { view.simulation.text_for_current_moment().map(Self) } else { None }
     }
 
     /// The text that decides which messages and checks the panes stress. A question keeps the topic of the note before
-    /// it, because new marks could give its answer away.
+    /// it, because new marks could give its answer away. The reply to a wrong guess has the topic of the answer.
     pub(super) fn topic(view: &View<'a>) -> Option<Self> {
-        let text = Self::on_screen(view)?;
-        match view.simulation.page() {
-            Some(Page::Question(_)) => Self::before_question(view),
-            _ => Some(text),
+        match view.simulation.page()? {
+            Page::Question(_) => Self::on_screen(view).and(Self::before_question(view)),
+            Page::Reply(_) if is_text_shown(view) => view.simulation.text_after_reply().map(Self),
+            _ => Self::on_screen(view),
         }
     }
 
@@ -89,6 +88,10 @@ impl<'a> Prose<'a> {
     pub(super) fn pointers(self, view: &View<'_>) -> Vec<Pointer> {
         PointingText::read(self.0, view.cluster.node_count() as u64).pointers
     }
+}
+
+fn is_text_shown(view: &View<'_>) -> bool {
+    view.ui.top_pane() == Some(Pane::Text) && !view.shows_only_logs()
 }
 
 /// The pointers of the text on the screen. A question that has none inherits the entries of the preceding text.

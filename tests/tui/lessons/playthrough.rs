@@ -538,7 +538,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     // A day later.
     window.app.ui.preferences.course.is_old = true;
     window
-        .keys("L g Down Down")
+        .keys("L g Down Down Down")
         .sees("Once more")
         .sees("Which server will be the first")
         .keys("Enter");

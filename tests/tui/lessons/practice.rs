@@ -117,11 +117,12 @@ fn the_last_page_has_the_score() {
     }
     window.press_until("PgDn", |it| it.is_at_end_of_play());
     assert_reads(&mut window, "You answered 4 of the 5 questions correctly.");
+    assert_reads(&mut window, "You got question 4 wrong.");
 }
 
 #[test]
 fn a_question_shows_neither_an_earlier_reply_nor_a_past_moment() {
-    for (_, play) in &problems()[..8] {
+    for (_, play) in &problems()[..30] {
         let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
         for _ in 0..5 {
             window.press_until("PgDn", |it| it.is_at_question());
@@ -131,10 +132,57 @@ fn a_question_shows_neither_an_earlier_reply_nor_a_past_moment() {
 }
 
 #[test]
-fn challenges_are_numbered_and_a_digit_chooses_among_them() {
+fn challenges_are_numbered_and_a_digit_still_chooses_a_lesson() {
     let mut window = TestWindow::of(3);
     window.keys("L / two leaders Enter").sees("1 Two leaders");
-    window.keys("12").sees("Enter opens challenge 12").keys("4").sees("Enter opens challenge 4");
+    window.keys("12").sees("Enter opens lesson 12").sees(":challenge 12");
     // No challenge has this number.
-    window.keys("17").sees("Enter opens lesson 17").keys("3").sees("Enter opens lesson 3");
+    window.keys("17").sees("Enter opens lesson 17").misses(":challenge");
+    window.line("challenge 5").sees("━ Lost from a majority");
+}
+
+/// The panes single out a heartbeat that will be rejected, unless a question is open.
+#[test]
+fn no_page_shows_whether_an_append_will_be_rejected_before_the_student_has_answered() {
+    for (_, play) in &problems()[..30] {
+        let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+        for number in [2, 3] {
+            window.press_until("PgDn", |it| it.shown().contains(&format!("Question {number} ")));
+            window.misses("after #").misses("must check").keys("PgDn");
+            assert!(window.is_at_question());
+            window.misses("after #").misses("must check").misses("term next");
+        }
+    }
+}
+
+#[test]
+fn the_reply_to_a_wrong_guess_about_votes_marks_no_log_check() {
+    for (_, play) in &problems()[..20] {
+        let guess = usize::from(questions(play)[0].right == 0);
+        let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+        window.keys("PgDn").keys(&ANSWER_LETTERS[guess].to_lowercase().to_string());
+        window.sees("You guessed").misses("must check").misses("matchIndex");
+    }
+}
+
+/// A resumed session does not know the earlier guesses, so a missing guess need not be a skipped question.
+#[test]
+fn the_last_page_judges_only_the_guesses_that_it_knows() {
+    let (_, play) = &problems()[11];
+    let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
+    window.misses("You answered").misses("You got");
+
+    let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+    window.keys("PgDn").keys(&ANSWER_LETTERS[questions(play)[0].right].to_lowercase().to_string());
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
+    window.sees("You got question 1 right.").misses("You answered");
+}
+
+/// A preset entry has a command such as `k7=t4`, which no page explains.
+#[test]
+fn an_append_in_flight_shows_no_placeholder_command() {
+    let mut window = TestWindow::of(3);
+    window.line("practice 418").press_until("PgDn", |it| it.shown().contains("one entry whose"));
+    window.misses("k7=t4");
 }

@@ -144,11 +144,11 @@ fn the_list_opens_lessons_and_plays_and_keeps_the_previous_run() {
     let mut window = TestWindow::of(3);
     window.sees("L       learn Raft").keys("s s s L").sees("Lessons and plays");
     // The cursor skips headings.
-    window.keys("Up").sees("▌ See a log repaired");
+    window.keys("Up").sees("▌ Practice problems").keys("Up").sees("▌ See a log repaired");
     for keys in ["Up", "Up", "Down g", "Down PgUp"] {
         window.keys(keys).sees("▌ A cluster of your own");
     }
-    window.keys("Down Down").sees("▌ 1 What a log is for");
+    window.keys("Down Down Down").sees("▌ 1 What a log is for");
     window
         .keys("f 8 Down")
         .sees("the older entry is committed")

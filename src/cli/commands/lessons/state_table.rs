@@ -26,7 +26,9 @@ pub fn lines(view: ClusterView<'_>) -> Vec<String> {
     let mut columns = vec![
         column("role", &|node| role_word(node.role()).to_owned()),
         column("term", &|node| node.hard_state().term.to_string()),
-        column("commitIndex", &|node| node.commit_index().to_string()),
+        column("commitIndex", &|node| {
+            if node.is_up() { node.commit_index().to_string() } else { String::new() }
+        }),
     ];
     let last = view.nodes().map(|node| node.log().last_index().0).max().unwrap_or_default();
     let omitted = last.saturating_sub(INDEXES_MAX);
@@ -45,7 +47,7 @@ pub fn lines(view: ClusterView<'_>) -> Vec<String> {
         let wider = with_column(&block, column);
         if wider[0].width() > usize::from(HELP_COLUMNS) + COLUMN_GAP.len() {
             lines.append(&mut block);
-            lines.push(String::new());
+            lines.extend([String::new(), format!("{INDENT}The logs continue:")]);
             block = with_column(&empty_block, column);
         } else {
             block = wider;

@@ -12,7 +12,7 @@ use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question, Statement};
 use granary::session::Simulation;
-use granary::session::course::practice::Problem;
+use granary::session::course::practice;
 use granary::session::saved::saving::shell_word;
 use granary::session::simulation::OpenPlay;
 use unicode_width::UnicodeWidthStr;
@@ -62,7 +62,7 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let gap = usize::from(HELP_COLUMNS).saturating_sub(used_columns).max(NAME_GAP_MIN);
     out.line(&format!("{title}{}{name_field}", " ".repeat(gap)));
     // A problem's summary states its assumptions, whereas another play's may give an answer away.
-    let is_problem = Problem::with_title(&title).is_some();
+    let is_problem = practice::is_problem(&play);
     if let Some(about) = play.about.as_ref().filter(|_| is_problem) {
         out.line("");
         paragraph("", about, out);
@@ -85,11 +85,11 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
                 }
                 print_question(number, question, out);
             }
-            // Ask students to predict the logs for both outcomes.
+            // A later `back` to this mark leads to another outcome, so ask students to predict the logs for both.
             Instruction::Mark(mark)
                 if !is_problem
                     && has_entries(simulation.view())
-                    && shows_second_outcome(&statements[statements_done..], mark) =>
+                    && has_second_outcome(&statements[statements_done..], mark, number > 0) =>
             {
                 print_heading(chapter.take(), out);
                 print_logs(simulation.view(), out);
@@ -103,12 +103,13 @@ fn has_entries(view: ClusterView<'_>) -> bool {
     view.nodes().any(|node| node.log().last_index() > Index::ZERO)
 }
 
-/// Whether these statements go back to a mark in order to tell another story, rather than to set a task.
-fn shows_second_outcome(statements: &[Statement], mark: &str) -> bool {
+/// Whether these statements go back to a mark. Going back only to set a task counts if `follows_question`, because
+/// otherwise the sheet says nothing from which a student could predict the logs.
+fn has_second_outcome(statements: &[Statement], mark: &str, follows_question: bool) -> bool {
     statements.iter().enumerate().any(|(index, statement)| {
         let mut texts = statements[index..].iter().filter(|it| it.what.words().is_some());
         matches!(&statement.what, Instruction::Back(target) if **target == *mark)
-            && !texts.next().is_some_and(|text| text.what.is_goal())
+            && (follows_question || !texts.next().is_some_and(|text| text.what.is_goal()))
     })
 }
 

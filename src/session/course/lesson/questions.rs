@@ -121,14 +121,15 @@ impl<'a> Quiz<'a> {
         self.narrator.story.text_indexes().iter().any(|index| self.question(*index).is_some())
     }
 
-    /// How many of the open play's questions the student has answered correctly, and how many there are.
+    /// For each question of the open play, whether the student's guess was right. It is `None` if the question was
+    /// skipped, or answered before the session was resumed.
     #[cfg(feature = "tui")]
-    pub(crate) fn score(self) -> (usize, usize) {
-        let texts = self.narrator.story.text_indexes().iter();
-        let results: Vec<_> = texts
-            .filter_map(|index| Some(self.guess_at(*index) == Some(self.question(*index)?.right)))
-            .collect();
-        (results.iter().filter(|is_right| **is_right).count(), results.len())
+    pub(crate) fn results(self) -> Vec<Option<bool>> {
+        let result = |index: &usize| {
+            let question = self.question(*index)?;
+            Some(self.guess_at(*index).map(|guess| guess == question.right))
+        };
+        self.narrator.story.text_indexes().iter().filter_map(result).collect()
     }
 
     /// Whether at most one question or task has been reached so far.

@@ -17,6 +17,8 @@ pub(super) const RULES: [RuleName; 4] = [
     RuleName::ConflictRemovesSuffix,
     RuleName::TruncateOnlyOnConflict,
 ];
+/// How often the wrong choice is a rejection, if a wrong belief would lead to one.
+const WRONG_REJECTION_PERCENT: u64 = 50;
 
 /// The moment before an `AppendEntries` arrives. It is the only message in flight on its link.
 struct Arrival {
@@ -70,14 +72,20 @@ pub(super) fn question(
     };
     let arrivals = arrivals.into_iter();
     let arrival = pick(rng, arrivals.filter(|it| it.forgetting(deciding_rule).is_some()))?;
-    let mut wrong = vec![arrival.forgetting(deciding_rule), arrival.rejecting()];
-    wrong.extend(RULES.map(|rule| arrival.forgetting(rule)));
+    // Beside two choices that accept, a rejection would always be wrong. So it is offered alone, or not at all.
+    let wrong: Vec<_> = match arrival.rejecting() {
+        Some(rejection) if rng.percent(WRONG_REJECTION_PERCENT) => vec![rejection],
+        _ => [deciding_rule]
+            .into_iter()
+            .chain(RULES)
+            .filter_map(|it| arrival.forgetting(it))
+            .collect(),
+    };
     let right = arrival.outcome();
 
     let mut draft = arrival.draft.clone();
-    draft.take_empty_step();
-    draft.note(&arrival.introduction());
-    draft.ask(&arrival.question(), &right.choice(), wrong.into_iter().flatten(), rng);
+    draft.introduce(2, &arrival.introduction());
+    draft.ask(&arrival.question(), &right.choice(), wrong, rng);
     let Replication { leader, follower } = link;
     draft.deliver(leader, follower);
     let accepted = if right.is_accepted { "yes" } else { "no" };
@@ -158,9 +166,7 @@ impl Arrival {
         } else {
             format!("and starts to bring [{follower}'s log] in line with its own")
         };
-        format!(
-            "Question 2 starts again from the first logs. {leader} wins term {term}, {activity}."
-        )
+        format!("{leader} wins term {term}, {activity}")
     }
 
     fn question(&self) -> String {
@@ -169,13 +175,13 @@ impl Arrival {
         let terms: Vec<_> = entries.iter().map(|entry| entry.term).collect();
         let payload = match terms[..] {
             [] => "no entries".to_owned(),
-            [term] => format!("one entry, from term {term}"),
+            [term] => format!("one entry whose term is {term}"),
             _ => format!("entries with the terms {}", term_list(&terms)),
         };
         let message = if self.is_late_copy { "a late copy of an" } else { "an" };
         format!(
-            "[{follower}] gets {message} AppendEntries from {leader}, in term {}. It has prevLogIndex {}, prevLogTerm \
-             {}, and {payload}. What does {follower} reply, and what is its log then?",
+            "[{follower}] gets {message} AppendEntries from {leader}, in term {}. The message has prevLogIndex {}, \
+             prevLogTerm {}, and {payload}. What does {follower} reply, and which terms are in its log then?",
             self.draft.term(leader),
             prev.index,
             prev.term
@@ -198,7 +204,7 @@ impl Arrival {
             "Nothing in the message conflicts with its log, so it deletes nothing".to_owned()
         } else {
             format!(
-                "Its old #{} conflicted, so it deleted {}, and stored {}",
+                "Its old #{} conflicted, so it deleted {}, and stored the leader's {}",
                 kept.next(),
                 entries(kept.next(), self.old_last()),
                 entries(kept.next(), self.last_covered())
@@ -229,7 +235,7 @@ impl Arrival {
                 self.old_term_at(prev.index)
             ),
             RuleName::ConflictReplaced => format!(
-                "That keeps a conflicting entry. {follower}'s #{conflict} is from term {}, so the leader's replaces it",
+                "That keeps a conflicting entry. {follower}'s #{conflict} is from term {}, unlike the leader's, so it is replaced",
                 self.old_term_at(conflict)
             ),
             RuleName::ConflictRemovesSuffix => format!(

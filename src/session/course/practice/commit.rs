@@ -91,7 +91,7 @@ impl Reply {
         self.followers().filter(|it| match_index(*it) >= index).collect()
     }
 
-    /// The highest index whose followers form a majority together with `others`, once the reply has arrived.
+    /// The highest index that a majority has once the reply has arrived. `others` count as having every entry.
     fn highest_on_majority(&self, others: NodeSet) -> Index {
         let leader = self.draft.server(self.leader);
         let tally = Tally::for_members(self.leader, leader.members(), Rules::ALL);
@@ -142,15 +142,16 @@ impl Reply {
         let old = server.commit_index();
         let right = self.commit_index_after(self.draft.clone());
         let mut draft = self.draft.clone();
-        draft.note(&format!(
-            "Question 4 starts again from the first logs. {leader} wins term {term}. [{leader} appends {}], and \
-             exchanges some messages with its followers.",
+        let actions = format!(
+            "[{leader}] wins term {term}, appends {}, and exchanges some messages with its followers",
             entries(first_own, server.log().last_index())
-        ));
+        );
+        draft.introduce(4, &actions);
         let values = self.followers().map(|it| format!("{} for {it}", server.match_index(it)));
         let question = format!(
-            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. Now a reply that is \
-             already in flight raises matchIndex for {follower} to {acknowledged}. What is {leader}'s commitIndex then?",
+            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. A reply from {follower} is in \
+             flight, and confirms the entries up to #{acknowledged}. What is {leader}'s commitIndex directly after that \
+             reply arrives?",
             join_with("and", values)
         );
         draft.ask(&question, &choice(right), [wrong], rng);

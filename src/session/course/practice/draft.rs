@@ -109,8 +109,8 @@ impl Draft {
         copy
     }
 
-    /// Writes a step that changes no server. The window draws the last step's message in bold, and calls a moment past
-    /// if `back` has just returned to it. Either would mislead beside a question.
+    /// Writes a step that changes no server, in order to reach a moment that no earlier question has passed through.
+    /// Otherwise the window would show `IN PAST` beside the question.
     pub(super) fn take_empty_step(&mut self) {
         self.act("reset counters".to_owned());
     }
@@ -122,8 +122,11 @@ impl Draft {
         copy
     }
 
-    pub(super) fn note(&mut self, text: &str) {
-        self.lines.push(format!("note {}", in_quotes(text)));
+    /// Writes a page before all actions, which announces them. If that page came after the actions, the panes would
+    /// show which appends are going to be rejected, and keep showing that beside the question.
+    pub(super) fn introduce(&mut self, number: u8, actions: &str) {
+        let text = format!("Question {number} returns to the starting logs. Next, {actions}.");
+        self.lines.insert(0, format!("note {}", in_quotes(&text)));
     }
 
     /// Writes a question, with its choices in a random order. If there are too many wrong ones, the first are used.

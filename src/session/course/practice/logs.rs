@@ -1,6 +1,6 @@
 //! The logs of a problem. They are drawn by playing random terms on a [`LogTree`], so they can occur.
 
-use super::random::pick;
+use super::random::shuffle;
 use crate::raft::ids::{Index, Term};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogTree, Round};
@@ -26,7 +26,11 @@ pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> (LogTree, Term) {
 /// Lets a server that can win append some entries, and give some followers a prefix of its log.
 fn play_term(tree: &mut LogTree, term: Term, rng: &mut SeededRng) {
     let is_first = term == Term(1);
-    let leader = pick(rng, tree.winners().iter()).expect("the most up-to-date log can win");
+    let mut candidates: Vec<_> = tree.servers().collect();
+    shuffle(rng, &mut candidates);
+    // Counting votes takes much of the generator's time, so this stops at the first winner.
+    let winner = candidates.into_iter().find(|server| tree.votes(*server).is_enough());
+    let leader = winner.expect("the most up-to-date log can win");
     let unused = ENTRIES_MAX - tree.log(leader).index.0;
     let appended = rng.range(u64::from(is_first)..=APPENDED_MAX.min(unused));
     let log = tree.append(leader, term, appended);

@@ -6,7 +6,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogEnd, LogTree, joined};
 
-const CAN_BE_LOST: &str = "Yes: a later leader may lack it";
+const CAN_BE_LOST: &str = "Yes: a later leader may replace it";
 const IS_SAFE: &str = "No: every later leader has it";
 
 /// An entry that a majority has, but not every server.
@@ -19,9 +19,9 @@ pub(super) struct Case {
     rival: NodeId,
 }
 
-/// The entries that one election can lose, or else the safe ones. Entries whose fate takes several elections to
-/// explain are left out, because the reason would not fit on a page.
-pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case> {
+/// If `is_lost`, returns the entries that one election can lose. Otherwise returns safe ones. Entries whose fate takes
+/// several elections to explain are left out, because the reason would not fit on a page.
+pub(super) fn cases(tree: &LogTree, is_lost: bool) -> Vec<Case> {
     let servers: NodeSet = tree.servers().collect();
     let mut entries = Vec::new();
     for log in tree.servers().map(|server| tree.log(server)) {
@@ -29,7 +29,7 @@ pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case>
     }
     entries.sort_unstable();
     entries.dedup();
-    entries.into_iter().filter_map(move |entry| {
+    let cases = entries.into_iter().filter_map(|entry| {
         let holders = tree.servers_where(|log| tree.has(log, entry));
         let others = servers.difference(holders);
         let rival = others.iter().max_by_key(|server| tree.log(*server))?;
@@ -42,15 +42,21 @@ pub(super) fn cases(tree: &LogTree, is_lost: bool) -> impl Iterator<Item = Case>
             tree.log(rival) < entry && tree.has(tree.safe_prefix(), entry)
         };
         has_wanted_fate.then_some(Case { entry, is_lost, holders, rival })
-    })
+    });
+    // Prefer entries that conflict with another log, or students would learn that a conflict means a loss.
+    let (contested, uncontested): (Vec<_>, Vec<_>) = cases.partition(|case| {
+        let mut others = servers.difference(case.holders).iter();
+        others.any(|server| tree.log(server).index >= case.entry.index)
+    });
+    if contested.is_empty() { uncontested } else { contested }
 }
 
 pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut SeededRng) -> Draft {
     let Case { entry: LogEnd { index, term }, is_lost, holders, rival } = case;
     let LogEnd { index: rival_index, term: rival_term } = tree.log(rival);
     let question = format!(
-        "Back at the first logs, no server leads, and any of them may start an election. [{} have #{index}] from term \
-         {term}. Can this entry still be lost, that is, deleted from every log?",
+        "These are the starting logs. There is no leader. Any server may crash, restart or start an election. \
+         [{} have #{index}] from term {term}. Can this entry still be lost, that is, deleted from every log?",
         joined(holders)
     );
     let mut draft = start.clone();
@@ -59,7 +65,7 @@ pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut Seed
         let wrong = WrongChoice {
             text: IS_SAFE.to_owned(),
             reply: format!(
-                "That assumes that an entry on a majority is safe. But {rival} could win without it, with its \
+                "That assumes that an entry on a majority is safe. But {rival} lacked it and could win: its log ended at \
                  #{rival_index} from term {rival_term}"
             ),
             lesson: "lessons/figure-8",
@@ -67,12 +73,17 @@ pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut Seed
         draft.ask(&question, CAN_BE_LOST, [wrong], rng);
         let mut draft = draft.after_election(rival);
         draft.act("flush".to_owned());
+        let has_voted = |it: &NodeId| draft.server(*it).hard_state().vote == Some(rival);
         let answer = format!(
-            "Yes. [{rival}] won without it, because its last term, {rival_term}, is higher than {term}. Then its \
-             entries replaced the conflicting ones, and no server has the entry any more."
+            "Yes. [{rival}] lacked the entry, but won, because its log was up-to-date enough for {}. Then its entries \
+             replaced the conflicting ones, so no server has the entry any more.",
+            joined(tree.servers().filter(|it| *it != rival).filter(has_voted).collect())
         );
         let logs = tree.servers().map(|it| format!("{it} log=[{}]", term_list(&draft.log(it))));
-        let condition = format!("leader {rival} and {}", logs.collect::<Vec<_>>().join(" and "));
+        let condition = format!(
+            "event truncated and leader {rival} and {}",
+            logs.collect::<Vec<_>>().join(" and ")
+        );
         draft.answer(&answer, &condition);
         return draft;
     }
@@ -80,8 +91,8 @@ pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut Seed
     let wrong = WrongChoice {
         text: CAN_BE_LOST.to_owned(),
         reply: format!(
-            "That assumes that every server needs it. But the best log without it ends at #{rival_index} from term \
-             {rival_term}, and cannot win"
+            "That assumes that an entry is safe only once all servers have it. But the best log without it ends at \
+             #{rival_index} from term {rival_term}, and cannot win"
         ),
         lesson: "lessons/who-may-win",
     };

@@ -23,7 +23,7 @@ use crate::raft::text::{in_quotes, visible};
 use crate::session::simulation::OpenPlay;
 use crate::sim::explain::logs::{LogTree, PRESET_SETTINGS, header};
 use crate::sim::play::names::is_number;
-use crate::sim::play::parse_play;
+use crate::sim::play::{Instruction, Play, parse_play};
 use draft::Draft;
 use logs::term_list;
 use plan::{Cast, Plan};
@@ -41,12 +41,18 @@ const LOGS_PER_PLAN_MAX: usize = 600;
 const TITLE_PREFIX: &str = "Practice ";
 
 /// The assumptions of all questions. A worksheet prints them too.
-const ABOUT: &str = "Five separate exam questions, which all start from the same logs. An entry is shown as its term, \
-    and a new one also has its command, such as x=1. The servers follow Figure 2 of the Raft paper, so a new leader \
-    does not append a no-op. After a rejection, it lowers nextIndex by one, and sends all its entries from there on. \
-    Servers may crash, but never lose their disks.";
-/// The mark at the first logs, from which each question starts.
-const FIRST_LOGS: &str = "first-logs";
+const ABOUT: &str = "Five exam questions. Each is a separate scenario that develops from the same starting logs. An entry \
+    is shown as its term. An entry that a scenario adds also has a command, such as x=1. The servers follow \
+    Figure 2 of the Raft paper, so a new leader does not append a no-op. After a rejection, the leader lowers nextIndex \
+    by one, and sends all entries from that index to the end. No disk is ever lost.";
+/// The mark at the starting logs, to which each question returns.
+const START_MARK: &str = "practice-start";
+
+/// Whether a play is a practice problem, even if a teacher has given it another title.
+pub fn is_problem(play: &Play) -> bool {
+    let mut instructions = play.statements.iter().map(|statement| &statement.what);
+    instructions.any(|it| matches!(it, Instruction::Mark(name) if **name == *START_MARK))
+}
 
 /// A practice problem. It is displayed as its name, such as `practice 41`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -91,7 +97,8 @@ impl Problem {
     }
 
     /// The problem that a play with this title is a copy of, perhaps from another release.
-    pub fn with_title(title: &str) -> Option<Self> {
+    #[cfg(feature = "tui")]
+    pub(crate) fn with_title(title: &str) -> Option<Self> {
         let (number, _) = title.strip_prefix(TITLE_PREFIX)?.split_once(" (Granary ")?;
         Some(Self { number: number.parse().ok()? })
     }
@@ -110,11 +117,11 @@ impl Problem {
                 None => plan = plan.simplified(&mut rng),
             }
         };
-        lines.push(format!("mark {FIRST_LOGS}"));
+        lines.push(format!("mark {START_MARK}"));
         for (index, question) in questions.into_iter().enumerate() {
             lines.push(String::new());
             if index > 0 {
-                lines.push(format!("back {FIRST_LOGS}"));
+                lines.push(format!("back {START_MARK}"));
             }
             lines.extend(question.into_lines());
         }

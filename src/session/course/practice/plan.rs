@@ -37,7 +37,7 @@ impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let servers = if rng.percent(60) { 5 } else { 3 };
         // If two of three logs were equal, there would be too few repairs to ask about.
-        let has_equal_logs = servers == 5 && rng.percent(50);
+        let has_equal_logs = servers == 5 && rng.percent(70);
         Self {
             servers,
             vote_rule: if has_equal_logs {
@@ -59,7 +59,7 @@ impl Plan {
             servers: 5,
             vote_rule: RuleName::LastTermFirst,
             append_rule: pick(rng, append_rules).expect("there are rules"),
-            repair: repair::Difference::Conflict,
+            repair: repair::Difference::ConflictInShorterLog,
             ..self
         }
     }
@@ -89,7 +89,7 @@ impl Cast {
         let candidate =
             pick(rng, tree.servers().filter(|it| votes::suits(tree, *it, plan.vote_rule)))?;
         let winners = tree.winners();
-        let cases = loss::cases(tree, plan.is_entry_lost);
+        let cases = loss::cases(tree, plan.is_entry_lost).into_iter();
         let loss = pick(
             rng,
             cases.filter(|it| it.holders.contains(candidate) || !winners.contains(candidate)),

@@ -34,14 +34,15 @@ impl Outcome {
 
     fn choice(self) -> String {
         let deleted = self.deleted.map_or("none".to_owned(), |(first, last)| entries(first, last));
-        format!("Rejects {}; deletes {deleted}", self.rejections)
+        format!("Rejections: {}; deletes {deleted}", self.rejections)
     }
 }
 
 /// How a follower's log differs from the leader's.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Difference {
-    Conflict,
+    ConflictInLongerLog,
+    ConflictInShorterLog,
     OnlyExtraEntries,
     OnlyMissingEntries,
 }
@@ -51,18 +52,20 @@ impl Difference {
         match rng.range(1..=6) {
             1 => Self::OnlyExtraEntries,
             2 => Self::OnlyMissingEntries,
-            _ => Self::Conflict,
+            3 => Self::ConflictInShorterLog,
+            _ => Self::ConflictInLongerLog,
         }
     }
 
-    /// Returns `None` if the logs are equal.
+    /// Returns `None` if the logs are equally long, because then neither wrong belief changes the answer.
     pub(super) fn of(tree: &LogTree, link: Replication) -> Option<Self> {
         let [leader, follower] = [link.leader, link.follower].map(|server| tree.log(server));
         match (tree.has(leader, follower), tree.has(follower, leader)) {
-            (true, true) => None,
-            (true, false) => Some(Self::OnlyMissingEntries),
-            (false, true) => Some(Self::OnlyExtraEntries),
-            (false, false) => Some(Self::Conflict),
+            _ if follower.index == leader.index => None,
+            (true, _) => Some(Self::OnlyMissingEntries),
+            (_, true) => Some(Self::OnlyExtraEntries),
+            _ if follower.index > leader.index => Some(Self::ConflictInLongerLog),
+            _ => Some(Self::ConflictInShorterLog),
         }
     }
 }
@@ -83,13 +86,15 @@ pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) ->
     };
     if one_per_entry != right {
         let search = if leader_last == shared {
-            format!("{follower} has {leader}'s last entry, #{shared}, and accepts at once")
+            format!(
+                "{follower} has {leader}'s last entry, #{shared}, so it accepts at once, and nothing conflicts"
+            )
         } else {
             format!("{leader} goes back from its own #{leader_last} to #{shared}")
         };
         wrong.push(WrongChoice {
             text: one_per_entry.choice(),
-            reply: format!("That counts a rejection per extra entry. But {search}"),
+            reply: format!("That counts one rejection per entry that {follower} has and {leader} lacks. But {search}"),
             lesson: "lessons/log-conflict-repair",
         });
     }
@@ -106,17 +111,17 @@ pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) ->
     if wrong.is_empty() {
         return None;
     }
-    // Of three choices, the right one would be the one that shares a half with each of the others.
+    // Each wrong choice changes one part of the right one, so offering both would reveal it.
     shuffle(rng, &mut wrong);
     wrong.truncate(1);
 
     let term = draft.term(leader);
-    draft.note(&format!(
-        "Question 3 starts again from the first logs. [{leader}] wins term {term}."
-    ));
+    draft.introduce(3, &format!("[{leader}] wins term {term}"));
+    draft.take_empty_step();
     let question = format!(
-        "[{leader}] has just won term {term}, and no client writes. It sends [{follower}] a heartbeat, and then waits for \
-         each reply. How many messages does {follower} reject, and which entries does it delete when it first accepts one?"
+        "[{leader}] has just won term {term}, and gets no client requests. It sends [{follower}] a heartbeat, and retries \
+         with entries after each rejection. No message is lost or repeated. How many messages does {follower} reject in \
+         all, and which entries does it delete when it accepts one?"
     );
     draft.ask(&question, &right.choice(), wrong, rng);
     Outcome::of(&mut draft, link);

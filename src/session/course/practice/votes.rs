@@ -14,7 +14,7 @@ const RULES: [RuleName; 2] = [RuleName::LastTermFirst, RuleName::EqualLogsSuffic
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Outcome {
     /// The other servers that voted for the candidate.
-    voters: NodeSet,
+    supporters: NodeSet,
     wins: bool,
 }
 
@@ -25,14 +25,15 @@ impl Outcome {
         let others = draft.view().nodes().filter(|node| node.id() != candidate);
         let voters = others.filter(|node| node.hard_state().vote == Some(candidate));
         Self {
-            voters: voters.map(NodeView::id).collect(),
+            supporters: voters.map(NodeView::id).collect(),
             wins: draft.server(candidate).role() == Some(Role::Leader),
         }
     }
 
-    fn choice(self) -> String {
-        let voters = if self.voters.is_empty() { "None".to_owned() } else { joined(self.voters) };
-        format!("{voters}; it {}", if self.wins { "wins" } else { "loses" })
+    fn choice(self, candidate: NodeId) -> String {
+        let voters =
+            if self.supporters.is_empty() { "None".to_owned() } else { joined(self.supporters) };
+        format!("{voters}; {candidate} {}", if self.wins { "wins" } else { "loses" })
     }
 }
 
@@ -61,19 +62,19 @@ pub(super) fn question(
     let wrong = RULES.map(|rule| wrong_choice(&draft, candidate, right, rule));
     let term = draft.term(candidate);
     let question = format!(
-        "[{candidate}] starts an election for term {term}, and no message is lost. Which other servers vote for \
-         {candidate}, and does {candidate} win?"
+        "[{candidate}] starts an election for term {term}. No other server starts one, none crashes, and no message is \
+         lost. Which other servers vote for {candidate}, and does {candidate} win?"
     );
-    draft.ask(&question, &right.choice(), wrong.into_iter().flatten(), rng);
+    draft.ask(&question, &right.choice(candidate), wrong.into_iter().flatten(), rng);
 
     draft.count_votes(candidate);
     let votes = draft.server(candidate).votes();
     let all: NodeSet = draft.view().nodes().map(NodeView::id).collect();
     let refusers = all.difference(votes);
-    let support = match right.voters.len() {
+    let support = match right.supporters.len() {
         0 => format!("No other server votes for {candidate}"),
-        1 => format!("{} votes for {candidate}", joined(right.voters)),
-        _ => format!("{} vote for {candidate}", joined(right.voters)),
+        1 => format!("{} votes for {candidate}", joined(right.supporters)),
+        _ => format!("{} vote for {candidate}", joined(right.supporters)),
     };
     let (refusals, event) = match refusers.len() {
         0 => (format!("No log is more up-to-date than {candidate}'s"), "vote-granted"),
@@ -88,7 +89,7 @@ pub(super) fn question(
     let (result, role) = if right.wins { ("wins", "leader") } else { ("loses", "candidate") };
     draft.answer(
         &format!(
-            "{support}. With its own vote, it has {} of {}, and {result}. {refusals}.",
+            "{support}. Counting its own vote, {candidate} has {} of {}, and {result}. {refusals}.",
             votes.len(),
             all.len()
         ),
@@ -105,8 +106,8 @@ fn wrong_choice(
     rule: RuleName,
 ) -> Option<WrongChoice> {
     let wrong = Outcome::of(&mut draft.without(rule), candidate);
-    let agreeing = right.voters.intersection(wrong.voters);
-    let voter = right.voters.union(wrong.voters).difference(agreeing).iter().next()?;
+    let agreeing = right.supporters.intersection(wrong.supporters);
+    let voter = right.supporters.union(wrong.supporters).difference(agreeing).iter().next()?;
     let [voter_last, candidate_last] =
         [voter, candidate].map(|server| draft.server(server).log().last());
     let reply = if rule == RuleName::LastTermFirst {
@@ -121,5 +122,5 @@ fn wrong_choice(
             voter_last.index, voter_last.term
         )
     };
-    Some(WrongChoice { text: wrong.choice(), reply, lesson: "lessons/who-may-win" })
+    Some(WrongChoice { text: wrong.choice(candidate), reply, lesson: "lessons/who-may-win" })
 }

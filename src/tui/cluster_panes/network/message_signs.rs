@@ -111,6 +111,7 @@ impl Content {
             }
             Message::AppendEntries(append) if !append.entries.is_empty() => {
                 let single = append.entries.first().filter(|_| append.entries.len() == 1);
+                let single = single.filter(|it| !view.cluster.setup().has_placeholder_command(*it));
                 Self::Entries {
                     first: append.prev.index.next(),
                     last: append.prev.index.plus(append.entries.len() as u64),

@@ -4,8 +4,9 @@
 
 use super::task_rows;
 use crate::raft::node::event::words::Wording;
+use crate::raft::text::join_with;
 use crate::session::course::lesson::last_sentence;
-use crate::session::course::practice::Problem;
+use crate::session::course::practice;
 use crate::session::simulation::OpenPlay;
 use crate::session::story::auto_narration::StoryStop;
 use crate::session::story::surprises::{self, Remedy, Surprise};
@@ -233,13 +234,27 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows
 }
 
-/// The student's score, on the last page of a practice problem.
+/// The student's score, on the last page of a practice problem. It has a total only if every guess is known.
 fn practice_score(simulation: &Simulation) -> Option<String> {
-    let (open, _) = simulation.play()?;
-    Problem::with_title(&open.name)?;
     simulation.text_counts().filter(|texts| texts.told == texts.all)?;
-    let (right, all) = simulation.quiz().score();
-    Some(format!("You answered {right} of the {all} questions correctly."))
+    simulation.play().filter(|(open, _)| practice::is_problem(&open.play))?;
+    let results = simulation.quiz().results();
+    let numbers = |is_right: bool| -> Vec<usize> {
+        (1..=results.len()).filter(|number| results[number - 1] == Some(is_right)).collect()
+    };
+    let list = |numbers: Vec<usize>, verdict: &str| match numbers[..] {
+        [] => None,
+        [number] => Some(format!("You got question {number} {verdict}.")),
+        _ => Some(format!("You got questions {} {verdict}.", join_with("and", numbers))),
+    };
+    let right = if results.contains(&None) {
+        list(numbers(true), "right")
+    } else {
+        let count = numbers(true).len();
+        Some(format!("You answered {count} of the {} questions correctly.", results.len()))
+    };
+    let sentences: Vec<_> = right.into_iter().chain(list(numbers(false), "wrong")).collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// The latest event during the animation to a text. Routine events pass too quickly to read.

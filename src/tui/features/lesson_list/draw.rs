@@ -30,8 +30,8 @@ const ABOUT_NEW_CLUSTER: &str =
 
 /// The entry for a generated problem.
 const PRACTICE_TITLE: &str = "Practice problems for an exam";
-const ABOUT_PRACTICE: &str = "Five exam questions about random logs. Enter opens a new problem each time. Outside \
-    this list, type :practice 41 for problem 41.";
+const ABOUT_PRACTICE: &str = "Five exam questions about random logs. Enter opens a new problem each time. To \
+    choose one, type :practice 41 for problem 41.";
 
 enum ListLine<'a> {
     NewCluster,
@@ -197,13 +197,6 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
 pub fn numbered(number: &str, ui: &Ui) -> Option<usize> {
     find_line(ui, |listed| {
         lesson_number(listed.play.name).is_some_and(|it| it.to_string() == number)
-    })
-}
-
-/// The line of the challenge with this number. Leading zeros are not accepted.
-pub(super) fn line_of_challenge(number: &str, ui: &Ui) -> Option<usize> {
-    find_line(ui, |listed| {
-        challenge_number(listed.play.name).is_some_and(|it| it.to_string() == number)
     })
 }
 

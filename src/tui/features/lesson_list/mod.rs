@@ -6,17 +6,14 @@ pub(crate) mod keys;
 use crate::session::course::figures;
 use crate::session::course::practice::PRACTICE;
 use crate::session::course::progress::OldQuestion;
-use crate::session::course::shipped::challenge_number;
-use crate::session::{LessonProgress, ShippedPlay, Texts};
+use crate::session::{CHALLENGES, LessonProgress, ShippedPlay, Texts};
 use crate::sim::play::pointing::without_pointing;
 use crate::tui::features::role_play;
-use crate::tui::state::{App, Pane, Ui};
+use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
-use draw::{
-    LessonSelection, chosen, is_on_practice, line_of, line_of_challenge, line_of_figure, numbered,
-};
+use draw::{LessonSelection, chosen, is_on_practice, line_of, line_of_figure, numbered};
 
 /// Marks the typed number as that of a figure instead of a lesson.
 const FIGURE_PREFIX: &str = "f";
@@ -62,8 +59,7 @@ fn choose_figure(app: &mut App, earlier_digits: &str, digit: u8) -> KeyResult {
     Err(format!("there is no Figure {digit}").into())
 }
 
-/// Selects a lesson by number, one digit at a time: `1` selects lesson 1, and a following `2` lesson 12. While the cursor
-/// is on a challenge, a number that a challenge has selects that instead.
+/// Selects a lesson by number, one digit at a time: `1` selects lesson 1, and a following `2` lesson 12.
 pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
     let typed = app.ui.opened.typed.clone();
     if let Some(LessonSelection::Play(play)) = chosen(&app.ui)
@@ -72,23 +68,19 @@ pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
     {
         return choose_figure(app, earlier_digits, digit);
     }
-    let is_on_challenge = matches!(
-        chosen(&app.ui),
-        Some(LessonSelection::Play(play)) if challenge_number(play.name).is_some()
-    );
-    let find = |number: &str, ui: &Ui| {
-        let challenge = line_of_challenge(number, ui).filter(|_| is_on_challenge);
-        challenge
-            .map(|line| ("challenge", line))
-            .or_else(|| Some(("lesson", numbered(number, ui)?)))
-    };
-    // The earlier digits count only while the cursor is still on their play.
+    // The earlier digits count only while the cursor is still on their lesson.
     let cursor = app.ui.pane_scroll(Pane::Lessons).cursor;
-    let is_on_typed_play = find(&typed, &app.ui).is_some_and(|(_, line)| line == cursor);
-    let earlier_digits = if is_on_typed_play { &typed } else { "" };
+    let is_on_typed_lesson = numbered(&typed, &app.ui) == Some(cursor);
+    let earlier_digits = if is_on_typed_lesson { &typed } else { "" };
     for number in [format!("{earlier_digits}{digit}"), digit.to_string()] {
-        if let Some((kind, line)) = find(&number, &app.ui) {
-            app.ui.say(format!("Enter opens {kind} {number}"));
+        if let Some(line) = numbered(&number, &app.ui) {
+            // The list shows the same numbers beside the challenges.
+            let is_challenge_too = number.parse().is_ok_and(|it: usize| it <= CHALLENGES.len());
+            app.ui.say(if is_challenge_too {
+                format!("Enter opens lesson {number}; for the challenge, type :challenge {number}")
+            } else {
+                format!("Enter opens lesson {number}")
+            });
             app.ui.pane_scroll_mut(Pane::Lessons).cursor = line;
             app.ui.opened.typed = number;
             return Ok(());

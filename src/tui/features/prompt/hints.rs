@@ -17,8 +17,9 @@ use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::window_verbs;
 use crate::tui::view_model::words::keys_for_server;
 
-/// Commands of shells, Redis and etcd that the help does not mention, with what to do instead.
-const FOREIGN_COMMANDS: [(&str, &str); 8] = [
+/// Guessed commands, and those of shells, Redis and etcd, that the help does not mention, with what to do instead.
+const FOREIGN_COMMANDS: [(&str, &str); 9] = [
+    ("exam problem", "type `practice` for an exam problem"),
     ("watch only", "press Esc, then a server's digit and J to follow its messages"),
     ("paper figure2 fig2", "type `textbook` to do only what Figure 2 says"),
     ("status info ps top endpoint", "press Esc, then Enter for the details of the selected server"),
