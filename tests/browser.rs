@@ -178,14 +178,16 @@ const KEYS: [&str; 16] =
 #[test]
 fn every_play_opens_on_a_page() {
     let mut plays = Vec::new();
-    for play in all_shipped().step_by(short_or_long(5, 1)) {
+    // The page runs on a 32-bit target, where a number must give the same problem.
+    let problems = ["practice-1", "practice-418", "practice-4294967296", "practice-999999999999"];
+    for name in all_shipped().map(|play| play.name).chain(problems).step_by(short_or_long(5, 1)) {
         let page = TestPage::default();
-        let window = open(&PageOptions { address: play.name, run: "", size: SIZE }, page.clone());
+        let window = open(&PageOptions { address: name, run: "", size: SIZE }, page.clone());
         Tab { window, page: page.clone() }.press(&KEYS);
         let told = page.0.borrow();
-        assert!(told.calls.len() > 1000, "{} shows nothing", play.name);
+        assert!(told.calls.len() > 1000, "{name} shows nothing");
         let hash = format!("{:08x}", crc32fast::hash(&told.calls));
-        plays.push(json!({ "name": play.name, "bytes": told.calls.len(), "crc32": hash }));
+        plays.push(json!({ "name": name, "bytes": told.calls.len(), "crc32": hash }));
     }
     let seen = json!({ "size": SIZE, "keys": KEYS, "plays": plays });
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("browser.json");

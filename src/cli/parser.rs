@@ -27,7 +27,6 @@ use granary::play::parse_error::nearest;
 use granary::session::course::practice::Problem;
 use granary::text::{visible, visible_bytes};
 use std::ffi::{OsStr, OsString};
-use std::path::Path;
 
 /// The commands whose names opened a user's play in earlier releases, and must still do so.
 const COMMANDS_THAT_YIELD: [&str; 6] =
@@ -252,9 +251,7 @@ fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
 /// command.
 fn prefer_existing_play(args: &mut Vec<OsString>) {
     let [program, name, options @ ..] = &args[..] else { return };
-    let path = Path::new(name);
-    let exists = || path.exists() || path.with_extension("play").exists();
-    if !COMMANDS_THAT_YIELD.iter().any(|command| name == command) || !exists() {
+    if !COMMANDS_THAT_YIELD.iter().any(|command| name == command) || !sources::is_on_disk(name) {
         return;
     }
     let options = options.strip_suffix(&["--".into()]).unwrap_or(options);

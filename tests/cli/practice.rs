@@ -227,3 +227,15 @@ fn handing_out_a_problem_as_a_play_warns_that_it_has_the_answers() {
     assert_eq!((ran.code, ran.out), (0, problem_text(96)));
     assert!(ran.err.contains("granary-tui lessons --hand-out"), "{}", ran.err);
 }
+
+/// A run that is saved from a problem has the problem's mark, but none of its questions.
+#[test]
+fn an_exercise_that_is_made_from_a_run_of_a_problem_is_not_said_to_contain_answers() {
+    let text = problem_text(29);
+    let (start, _) = text.split_once("\n\n").expect("a blank line precedes the first question");
+    assert!(start.ends_with("mark practice-start"), "{start}");
+    let exercise = format!("{start}\ngoal s2 role=down \"Crash s2.\"\nsolve: crash s2\n");
+    let folder = Folder::with(&[("own.play", exercise.as_bytes())]);
+    let ran = run_in(&folder, "plays --hand-out own.play");
+    assert_eq!((ran.code, ran.err.as_str()), (0, ""));
+}

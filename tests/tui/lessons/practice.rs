@@ -80,7 +80,7 @@ fn the_prompt_opens_a_problem_by_its_number() {
     let mut window = TestWindow::of(3);
     window.line("practice 207").sees("Practice 207 (Granary ");
     window.line("Practise #8").sees("Practice 8 (Granary ");
-    window.line("practice soon").sees("there is no practice problem `soon`").keys("Esc Esc");
+    window.line("practice Lisbon").sees("there is no practice problem `Lisbon`").keys("Esc Esc");
     window.line("practice");
     assert!(title(&window).starts_with("Practice ") && !title(&window).starts_with("Practice 8 "));
 

@@ -269,7 +269,7 @@ fn a_prompt_opens_only_if_the_task_allows_what_it_is_for() {
 fn the_keys_of_a_solution_name_the_server_that_leads() {
     let mut window = first_task("challenges/two-leaders");
     window.keys("PgDn PgDn");
-    assert_reads(&mut window, "press 2 then i (isolate leader) space (wait)");
+    assert_reads(&mut window, "press 2 then i (isolate leader) space (wait) The old leader");
 }
 
 #[test]

@@ -50,8 +50,9 @@ const START_MARK: &str = "practice-start";
 
 /// Whether a play is a practice problem, even if a teacher has given it another title.
 pub fn is_problem(play: &Play) -> bool {
+    // A run that is saved from a problem has the mark too, but never goes back to it.
     let mut instructions = play.statements.iter().map(|statement| &statement.what);
-    instructions.any(|it| matches!(it, Instruction::Mark(name) if **name == *START_MARK))
+    instructions.any(|it| matches!(it, Instruction::Back(name) if **name == *START_MARK))
 }
 
 /// A practice problem. It is displayed as its name, such as `practice 41`.
@@ -64,14 +65,16 @@ impl Problem {
     /// Reads a name such as `practice 41` or `practice-41`. For `practice` alone, `entropy` picks the problem.
     /// Returns `None` if `name` does not ask for a problem. The error is a message for the user.
     pub(crate) fn named(name: &str, entropy: u64) -> Option<Result<Self, String>> {
-        let name = name.trim().to_lowercase();
-        let rest = name.strip_prefix(PRACTICE).or_else(|| name.strip_prefix("practise"))?;
+        let (word, rest) = name.trim().split_at_checked(PRACTICE.len())?;
+        if !word.eq_ignore_ascii_case(PRACTICE) && !word.eq_ignore_ascii_case("practise") {
+            return None;
+        }
         let argument = rest.strip_prefix('-').unwrap_or(rest.trim_start().trim_start_matches('#'));
         if rest.is_empty() {
             return Some(Ok(Self::random(entropy)));
         }
         // Any other name, such as `practice-notes`, `practice3` or `practice 41.play`, is that of a file.
-        let is_path = argument.contains(".play") || argument.contains('/');
+        let is_path = argument.to_lowercase().contains(".play") || argument.contains('/');
         let is_problem = match rest.chars().next()? {
             '-' => is_number(argument),
             first => first.is_whitespace() && !is_path,

@@ -8,7 +8,7 @@ use crate::raft::node::RuleName;
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::LogTree;
 
-/// What the questions should show. The parts are mixed so that no answer is the usual one.
+/// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
 pub(super) struct Plan {
     pub(super) servers: usize,
     /// A rule that decides the question about votes.
