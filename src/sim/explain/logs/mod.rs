@@ -9,54 +9,28 @@
 //! of its log. Every run with fixed members and atomic writes can be reordered into such rounds, because a server never
 //! returns to a lower term.
 //!
-//! Read [`tree`] next. [`future`] decides what can still happen, and [`search`] what can have happened: to the logs alone
-//! for [`occurrence`], and to the whole state for [`state_check`]. [`repair`] and [`live_repair`] describe a
-//! leader's repair. [`start`] chooses the initial state of simulated servers that are given these logs, within the
-//! [`start_rules`]. [`moment`] takes the logs from a running cluster, together with what that run knows, [`edit`] compares
-//! the user's changes with them, and [`adjustment`] finds the values that follow from those changes.
+//! [`model`] holds the logs, [`text`] reads and writes them, [`solver`] decides what is possible, and [`answers`] puts the
+//! results into words and plays. Each of these imports only from those before it.
 
-mod adjustment;
-mod analysis;
 mod answers;
-mod class_set;
-mod classes;
-mod command;
-mod constraints;
-mod edit;
-mod elections;
-mod faults;
-mod future;
-mod given;
-mod live_repair;
-mod moment;
-mod names;
-pub(crate) mod notation;
-mod occurrence;
-mod parse;
-mod plays;
-mod presets;
-mod read;
-mod repair;
-mod row_changes;
-mod safety;
-mod search;
-mod start;
-pub(crate) mod start_rules;
-mod state_check;
-mod tree;
+mod model;
+mod solver;
+mod text;
 
-pub use analysis::Analysis;
+pub use answers::analysis::Analysis;
 pub(crate) use answers::joined;
+pub(super) use answers::moment::is_from_former_leader;
+pub(crate) use answers::moment::{RunFacts, omissions};
+pub(crate) use answers::plays::{PRESET_SETTINGS, header};
+pub(crate) use answers::presets::{preset_warning, start_doubt};
+pub use answers::repair::{FollowerRepair, Repair};
+pub(crate) use answers::row_changes::RowChanges;
 pub use answers::{Answers, Row, Subject, Verdict};
-pub(crate) use command::GivenCommand;
-pub(crate) use faults::Outage;
-pub(crate) use given::GivenEntry;
-pub use given::Logs;
-pub(super) use moment::is_from_former_leader;
-pub(crate) use moment::{RunFacts, omissions};
-pub use parse::LogsError;
-pub(crate) use plays::{PRESET_SETTINGS, header};
-pub(crate) use presets::{preset_warning, start_doubt};
-pub use repair::{FollowerRepair, Repair};
-pub(crate) use row_changes::RowChanges;
-pub(crate) use tree::{LogEnd, LogTree, Round};
+pub(crate) use model::command::GivenCommand;
+pub(crate) use model::faults::Outage;
+pub(crate) use model::given::GivenEntry;
+pub use model::given::Logs;
+pub(crate) use model::start_rules;
+pub(crate) use model::tree::{LogEnd, LogTree, Round};
+pub(crate) use text::notation;
+pub use text::parse::LogsError;
