@@ -13,7 +13,7 @@ use super::following::Following;
 use super::player::{PlaybackLimit, Player, QueuedStatement};
 use super::saved::journal::Journal;
 use super::story::Story;
-use super::story::chance::ElectionAnalysis;
+use super::story::election_analysis::ElectionAnalysis;
 use super::story::narrator::Narrator;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;

@@ -4,7 +4,7 @@
 //! Before the user's first action, ordinary statements undo these settings. This *wakes* the servers, which then run on
 //! their own. [`super::surprises`] explains the consequences to the user.
 
-use super::chance::ElectionAnalysis;
+use super::election_analysis::ElectionAnalysis;
 use super::narrator::Narrator;
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;

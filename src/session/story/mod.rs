@@ -8,7 +8,7 @@
 //! conditional: they run only with a rule off, or only with all rules on.
 
 pub mod auto_narration;
-pub(super) mod chance;
+pub(super) mod election_analysis;
 pub mod leaving;
 pub mod narration;
 pub(super) mod narrator;
@@ -22,7 +22,7 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::history::{History, Moment};
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use auto_narration::AutoNarration;
-use chance::ElectionAnalysis;
+use election_analysis::ElectionAnalysis;
 use leaving::StoryExit;
 use std::sync::Arc;
 

@@ -121,9 +121,9 @@ impl Suggestion {
     }
 
     /// The statements that end the current faults of processes, links, disks and clocks, and switch rules back on.
-    fn repairs(view: ClusterView<'_>) -> Vec<Self> {
+    fn remedies(view: ClusterView<'_>) -> Vec<Self> {
         let network = view.network();
-        let mut suggestions: Vec<_> = view.nodes().filter_map(Self::repair_of).collect();
+        let mut suggestions: Vec<_> = view.nodes().filter_map(Self::remedy_for).collect();
         if network.has_cuts() {
             suggestions
                 .push(Self::new("heal", Action::Network(NetworkAction::Heal(Heal::Everything))));
@@ -140,8 +140,8 @@ impl Suggestion {
         suggestions
     }
 
-    /// The statement that ends a server's first fault; `None` if it has none, or none that can be repaired.
-    fn repair_of(node: NodeView<'_>) -> Option<Self> {
+    /// The statement that ends a server's first fault; `None` if it has none, or none that can be ended.
+    fn remedy_for(node: NodeView<'_>) -> Option<Self> {
         let id = node.id();
         match node.role() {
             // A server with a damaged disk cannot start.
@@ -170,7 +170,7 @@ impl<'a> Lookahead<'a> {
     }
 
     /// Finds ways to reach the wanted event, each as a line of statements with its predicted result. Tries waiting, and
-    /// each of `suggestions` that is faster. If none works, tries repairing one fault, and then as many faults as it
+    /// each of `suggestions` that is faster. If none works, tries ending one fault, and then as many faults as it
     /// takes.
     pub(crate) fn advice(
         &self,
@@ -187,10 +187,10 @@ impl<'a> Lookahead<'a> {
         if !advice.is_empty() {
             return advice;
         }
-        let repairs = Suggestion::repairs(self.view);
-        advice.extend(self.try_each(&repairs, ticks_to_beat, is_wanted));
+        let remedies = Suggestion::remedies(self.view);
+        advice.extend(self.try_each(&remedies, ticks_to_beat, is_wanted));
         if advice.is_empty() {
-            let combination: Vec<_> = repairs.iter().chain(suggestions.first()).collect();
+            let combination: Vec<_> = remedies.iter().chain(suggestions.first()).collect();
             advice.extend(self.minimal_advice(combination, is_wanted));
         }
         advice

@@ -10,7 +10,7 @@ use crate::sim::explain::logs::model::given::Logs;
 use crate::sim::explain::logs::model::tree::LogTree;
 
 /// The result if a running server starts an election in the given state, and no other server does.
-pub(super) struct Election {
+pub(super) struct ElectionOutcome {
     /// The running servers that it can talk to, including itself.
     pub(super) reached: NodeSet,
     /// The term of a first attempt that fails only because its voters have a higher term, or have already voted.
@@ -21,7 +21,7 @@ pub(super) struct Election {
     pub(super) ahead: NodeSet,
 }
 
-impl Election {
+impl ElectionOutcome {
     pub(super) fn of(logs: &Logs, tree: &LogTree, start: &Start, candidate: NodeId) -> Self {
         let state = |server: NodeId| start.servers[server.slot()].0;
         let reached = logs.reached_by(candidate);
@@ -133,7 +133,7 @@ pub(super) fn election_row(
     let by_logs = tree.votes(server);
     let total = tree.logs.len();
     let election =
-        start.filter(|_| by_logs.is_enough()).map(|it| Election::of(logs, tree, it, server));
+        start.filter(|_| by_logs.is_enough()).map(|it| ElectionOutcome::of(logs, tree, it, server));
     let has_faults = start.is_some() && logs.has_faults();
     let refusals = describe_refusals(tree, server, |it| logs.join_names(it));
     let mut brief = election.is_none().then(|| refusals.clone()).filter(|_| !by_logs.is_enough());
@@ -181,7 +181,7 @@ pub(super) fn election_row(
     }
 }
 
-fn describe_win(logs: &Logs, tree: &LogTree, election: &Election) -> String {
+fn describe_win(logs: &Logs, tree: &LogTree, election: &ElectionOutcome) -> String {
     let votes = describe_votes(logs, tree, election.votes);
     let term = election.term;
     match election.failed_term {

@@ -1,6 +1,6 @@
 //! Generates plays (scripts for the simulator) that start from the given logs, or demonstrate an answer about them.
 
-use super::elections::{Election, describe_refusals};
+use super::elections::{ElectionOutcome, describe_refusals};
 use super::repair::FollowerRepair;
 use super::start::Start;
 use super::{Answers, joined};
@@ -88,8 +88,8 @@ impl Answers {
             ));
         }
         let start = self.election_start();
-        let Election { reached, failed_term, term, votes, ahead } =
-            Election::of(&self.logs, &given.tree, &start, candidate);
+        let ElectionOutcome { reached, failed_term, term, votes, ahead } =
+            ElectionOutcome::of(&self.logs, &given.tree, &start, candidate);
         let mut script =
             Script::new(&self.logs, given, &format!("Can {candidate} win?"), &PRESET_SETTINGS);
         script.lines.extend([self.presets(&start), self.logs.fault_statements()].concat());

@@ -67,7 +67,7 @@ const NO_ENTRY: ClassId = 0;
 type Sets = [ClassSet; SERVERS_MAX];
 
 #[derive(Clone, Copy, Debug)]
-struct Election {
+struct Leadership {
     leader: usize,
     /// The leader's log when it wins, and at the end of its term.
     before: ClassId,
@@ -102,7 +102,7 @@ struct Context {
 enum Step {
     Nothing,
     /// A term, which may have had no leader.
-    Term(Option<Election>),
+    Term(Option<Leadership>),
 }
 
 #[derive(Clone, Debug)]

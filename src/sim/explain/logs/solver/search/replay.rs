@@ -1,6 +1,6 @@
 //! Replays the run that a [`Search`] has found, forwards and with real logs.
 
-use super::{Election, NO_ENTRY, Search, State, Step};
+use super::{Leadership, NO_ENTRY, Search, State, Step};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::sim::explain::logs::model::tree::{LogEnd, LogTree, Round};
 use crate::sim::explain::logs::solver::class_set::{ClassId, ClassSet};
@@ -37,13 +37,13 @@ impl Search {
         let mut id = found;
         while let Some((next, step)) = self.states[id].next {
             id = next;
-            let Step::Term(election) = step else { continue };
+            let Step::Term(leadership) = step else { continue };
             let State { depth, context, .. } = self.states[id];
             term = classes.stages[depth.stage].first_term().max(term.next());
             let before = tree.logs.clone();
-            if let Some(election) = election {
-                history.wins.insert(term, self.win(id, election, &tree)?);
-                history.rounds.push(self.round(id, election, term, &mut tree, &mut current)?);
+            if let Some(leadership) = leadership {
+                history.wins.insert(term, self.win(id, leadership, &tree)?);
+                history.rounds.push(self.round(id, leadership, term, &mut tree, &mut current)?);
             }
             for voter in context.ending.iter() {
                 history.terms.insert(voter, term);
@@ -59,11 +59,11 @@ impl Search {
     }
 
     /// Holds the election of the term before a state. Returns `None` if the leader lacks votes.
-    fn win(&self, state: usize, election: Election, tree: &LogTree) -> Option<Win> {
-        let leader = NodeId::at_slot(election.leader);
+    fn win(&self, state: usize, leadership: Leadership, tree: &LogTree) -> Option<Win> {
+        let leader = NodeId::at_slot(leadership.leader);
         let votes = tree.votes(leader);
-        let voters = votes.counted().intersection(self.supporters(state, election.leader));
-        let (known, _) = self.pass_on_commits(state, election)?;
+        let voters = votes.counted().intersection(self.supporters(state, leadership.leader));
+        let (known, _) = self.pass_on_commits(state, leadership)?;
         let mut commit_index = self.classes.all[known].surviving.index;
         if self.states[state].context.committed != NO_ENTRY {
             commit_index = commit_index.max(tree.log(leader).index.next());
@@ -75,7 +75,7 @@ impl Search {
     fn round(
         &self,
         state: usize,
-        Election { leader, before, after }: Election,
+        Leadership { leader, before, after }: Leadership,
         term: Term,
         tree: &mut LogTree,
         current: &mut [ClassId],

@@ -1,6 +1,6 @@
 //! Undoes one term of a [`Search`]: its leader, the entries that were copied and committed, and its votes.
 
-use super::{Context, Election, NO_ENTRY, NO_RUN, Search, Sets, State, Step, Task};
+use super::{Context, Leadership, NO_ENTRY, NO_RUN, Search, Sets, State, Step, Task};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::sim::explain::logs::solver::class_set::{ClassId, ClassSet};
 use crate::sim::explain::logs::solver::classes::Stage;
@@ -72,7 +72,7 @@ impl Search {
             _ => ClassSet::only(after),
         };
         for before in logs_before.iter() {
-            self.undo(task, Election { leader, before, after }, voters);
+            self.undo(task, Leadership { leader, before, after }, voters);
         }
         self.tasks.push(Reverse(Task { logs: task.logs.without(after), ..task }));
     }
@@ -89,24 +89,24 @@ impl Search {
     }
 
     /// Steps 2 and 3: adds the states before an election, one for each choice of voters.
-    fn undo(&mut self, task: Task, election: Election, voters: NodeSet) {
+    fn undo(&mut self, task: Task, leadership: Leadership, voters: NodeSet) {
         let classes = Arc::clone(&self.classes);
         let stage = task.depth.stage;
         let is_gap = matches!(classes.stages[stage], Stage::Gap { .. });
         let existing = classes.existing_before(stage + usize::from(is_gap));
         let State { sets: later_sets, context: later, .. } = self.states[task.state];
-        let Some((_, context)) = self.pass_on_commits(task.state, election) else { return };
+        let Some((_, context)) = self.pass_on_commits(task.state, leadership) else { return };
         let mut sets = later_sets;
         let reachable = self.reachable(&later);
         for slot in self.present(&later).iter().map(NodeId::slot) {
             // A follower may have had any log that the leader could repair.
             let copies = if reachable.contains(NodeId::at_slot(slot)) {
-                sets[slot].intersection(classes.all[election.after].prefixes)
+                sets[slot].intersection(classes.all[leadership.after].prefixes)
             } else {
                 ClassSet::EMPTY
             };
-            sets[slot] = if slot == election.leader {
-                ClassSet::only(election.before)
+            sets[slot] = if slot == leadership.leader {
+                ClassSet::only(leadership.before)
             } else {
                 sets[slot].union(classes.repairable_to(copies)).intersection(existing)
             };
@@ -126,8 +126,8 @@ impl Search {
         if !is_gap || later.ending.intersection(classes.constraints.leaders).len() == 1 {
             self.note_obstacle(stage, Obstacle::MissingVotes);
         }
-        let choices = self.majorities(sets, voters, classes.all[election.before].voters);
-        self.finish_term(task, Some(election), choices, context);
+        let choices = self.majorities(sets, voters, classes.all[leadership.before].voters);
+        self.finish_term(task, Some(leadership), choices, context);
     }
 
     /// Lets the leader tell its followers what is committed. Returns the last entry that it must know to be committed by
@@ -135,7 +135,7 @@ impl Search {
     pub(super) fn pass_on_commits(
         &self,
         state: usize,
-        Election { leader, after, .. }: Election,
+        Leadership { leader, after, .. }: Leadership,
     ) -> Option<(ClassId, Context)> {
         let classes = &*self.classes;
         let State { mut context, depth, .. } = self.states[state];
@@ -188,7 +188,7 @@ impl Search {
     fn finish_term(
         &mut self,
         task: Task,
-        election: Option<Election>,
+        leadership: Option<Leadership>,
         mut choices: Vec<Sets>,
         context: Context,
     ) {
@@ -200,11 +200,11 @@ impl Search {
             let voters = context.ending.iter().filter(|it| candidate_of(*it) == Some(candidate));
             let voters = voters.collect();
             for sets in std::mem::take(&mut choices) {
-                choices.extend(self.narrow_to_votes(stage, sets, candidate, voters, election));
+                choices.extend(self.narrow_to_votes(stage, sets, candidate, voters, leadership));
             }
         }
         let context = Context { ending: NodeSet::EMPTY, committed: NO_ENTRY, ..context };
-        let next = (task.state, Step::Term(election));
+        let next = (task.state, Step::Term(leadership));
         let depth = task.depth;
         for sets in choices {
             if matches!(classes.stages[stage], Stage::Gap { .. }) {
@@ -224,10 +224,10 @@ impl Search {
         sets: Sets,
         candidate: NodeId,
         voters: NodeSet,
-        election: Option<Election>,
+        leadership: Option<Leadership>,
     ) -> Vec<Sets> {
         let classes = Arc::clone(&self.classes);
-        let offered = election.map_or(ClassSet::EMPTY, |it| classes.all[it.after].prefixes);
+        let offered = leadership.map_or(ClassSet::EMPTY, |it| classes.all[it.after].prefixes);
         let mut choices: Vec<Sets> = Vec::new();
         for lowest in sets[candidate.slot()].iter() {
             let accepted = classes.all[lowest].voters;
