@@ -155,6 +155,12 @@ pub fn in_quotes(text: &str) -> String {
     format!("\"{}\"", text.replace('"', "\\\""))
 }
 
+/// A string of the play language that reads back as exactly these bytes, and that a terminal can safely show.
+#[cfg(feature = "sim")]
+pub(crate) fn string_literal(bytes: &[u8]) -> String {
+    in_quotes(&exact(bytes)).replace("$i", "\\$i")
+}
+
 /// Like [`visible`], for a line of JSON, with escapes such as `\u202e`. Such characters can occur only in its strings.
 pub fn visible_json(line: &str) -> Cow<'_, str> {
     escape_with(line, |out, character| {

@@ -22,7 +22,8 @@ const INTRODUCTION: &str = "\
 A play is a text, one statement per line; `;` separates several on one line, and # begins a comment. It begins with its \
 header: title, size, seed, settings. NODES are `s1 s2 ..`, `all`, `live` or `leader`. A LINK is `s1->s2`, with * for \
 any server. A MESSAGE is a link with or without its kind, or a number such as `m17`. OP is =, !=, <, <=, > or >=. A \
-quoted string can hold the escapes \\\", \\\\, \\$, \\n, \\r, \\t, \\e, \\x00 to \\x7f, and \\u{9b}. Each \
+quoted string can hold the escapes \\\", \\\\, \\$, \\n, \\r, \\t, \\e, \\x00 to \\x7f, and \\u{9b}. In a key or \
+a value, \\x80 to \\xff are single bytes. Each \
 example below is a whole play, or a command line. `granary-tui plays figure-8` prints a longer play.";
 
 /// A play after which every field of a server has an interesting value.

@@ -15,9 +15,8 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Logs;
 use crate::sim::history::{Moment, ReturnMark};
 use crate::sim::play::names::NamesInUse;
-use crate::sim::play::print::with_raw_characters;
-use crate::sim::play::statement::{Instruction, Statement, TEXT_BYTES_MAX};
-use crate::sim::play::{parse_line, parse_play, with_lf_line_ends};
+use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::play::{parse_session_line, parse_session_play, with_lf_line_ends};
 use std::collections::VecDeque;
 
 /// Lines that only sessions of older versions have.
@@ -94,9 +93,9 @@ impl Simulation {
 /// Builds a session's initial state from its header, or from the play that was open if there is a `name`. The
 /// `behaviour` setting always comes from the header.
 pub(super) fn initial_state(header: &str, name: Option<String>, play: &str) -> Option<Simulation> {
-    let setup = parse_play(header).ok()?.setup;
+    let setup = parse_session_play(header).ok()?.setup;
     let Some(name) = name else { return Some(Simulation::new(setup)) };
-    let mut play = parse_play(play).ok()?;
+    let mut play = parse_session_play(play).ok()?;
     play.setup.rules = play.setup.rules.with_behaviour(setup.rules.behaviour());
     Some(Simulation::open(OpenPlay::from_session(name, play)))
 }
@@ -261,16 +260,13 @@ pub(super) fn parse_statements(
     if line == END_OF_TICK {
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
-    // Escapes make a value up to four times as long, which must not count against the limit.
-    let shortened = (line.len() > TEXT_BYTES_MAX).then(|| with_raw_characters(line));
-    let line = shortened.as_deref().unwrap_or(line);
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
     // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
     // may refer to a name, so retry with the known names.
-    let error = match parse_line(line, simulation.setup(), &names) {
+    let error = match parse_session_line(line, simulation.setup(), &names) {
         Ok(statements) => return Ok(statements),
         Err(error) => error,
     };
-    parse_line(line, simulation.setup(), simulation.names())
+    parse_session_line(line, simulation.setup(), simulation.names())
         .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
 }

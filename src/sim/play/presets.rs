@@ -20,10 +20,6 @@ use std::collections::BTreeMap;
 /// The maximum total number of entries in all preset logs, counting equal logs once.
 pub const PRESET_ENTRIES_MAX: u64 = 10_000_000;
 
-/// The highest index at which a preset may spell out an entry's command. The limit keeps the header of a saved run
-/// short.
-pub(super) const COMMAND_INDEX_MAX: u64 = 1000;
-
 /// The commands that presets spell out, by index and term. By Log Matching (§5.3), such a command applies to every log
 /// that has an entry with that index and term.
 type Commands<'a> = BTreeMap<(Index, Term), &'a GivenCommand>;

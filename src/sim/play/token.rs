@@ -6,6 +6,7 @@
 use super::parse_error::{ParseError, printable_word};
 use super::statement::SourcePosition;
 use std::borrow::Cow;
+use std::sync::Arc;
 
 #[doc(hidden)]
 pub use crate::sim::old_names::play_token::*;
@@ -31,7 +32,7 @@ impl Token<'_> {
     /// The text of an unquoted word.
     pub(super) fn as_word(&self) -> Option<&str> {
         match &self.kind {
-            TokenKind::Word(content) => Some(&content.text),
+            TokenKind::Word(content) if !self.is_binary() => Some(&content.text),
             _ => None,
         }
     }
@@ -41,6 +42,21 @@ impl Token<'_> {
         match &self.kind {
             TokenKind::Word(content) | TokenKind::Quoted(content) => Some(content),
             TokenKind::Symbol(_) | TokenKind::LineEnd => None,
+        }
+    }
+
+    /// Whether it is a string that is not UTF-8.
+    pub(super) fn is_binary(&self) -> bool {
+        matches!(&self.kind, TokenKind::Word(content) if content.text.starts_with(BINARY_MARK))
+    }
+
+    /// The bytes of a word or of any string.
+    pub(super) fn bytes(&self) -> Option<Arc<[u8]>> {
+        let text = &self.content()?.text;
+        if self.is_binary() {
+            text.chars().skip(1).map(|c| u8::try_from(c).ok()).collect()
+        } else {
+            Some(text.as_bytes().into())
         }
     }
 
@@ -54,10 +70,37 @@ impl Token<'_> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TokenKind<'a> {
     /// Letters, digits, `_`, inner `.` and `-`, and `$i`.
+    ///
+    /// A string that is not UTF-8 has this kind too, because [`Self::Quoted`] can hold only text. It is stored as a `"`,
+    /// which begins no word, and then one character from U+0000 to U+00FF for each byte.
     Word(Box<TokenText<'a>>),
     Quoted(Box<TokenText<'a>>),
     Symbol(Symbol),
     LineEnd,
+}
+
+/// Begins the text of a token for a string that is not UTF-8.
+const BINARY_MARK: char = '"';
+
+impl TokenKind<'_> {
+    /// The token for a string with these bytes, and with `$i` at these offsets.
+    fn of_string(bytes: &[u8], slots: Vec<usize>) -> Self {
+        if let Ok(text) = str::from_utf8(bytes)
+            && slots.iter().all(|slot| text.is_char_boundary(*slot))
+        {
+            return Self::Quoted(Box::new(TokenText { text: text.to_owned().into(), slots }));
+        }
+        let mut text = String::from(BINARY_MARK);
+        let mut text_slots = Vec::new();
+        let mut start = 0;
+        for slot in slots {
+            text.extend(bytes[start..slot].iter().copied().map(char::from));
+            text_slots.push(text.len());
+            start = slot;
+        }
+        text.extend(bytes[start..].iter().copied().map(char::from));
+        Self::Word(Box::new(TokenText { text: text.into(), slots: text_slots }))
+    }
 }
 
 /// The text of a word or string, with slots for `$i`.
@@ -227,7 +270,7 @@ impl<'a> LineReader<'a> {
             return Ok(TokenKind::Word(Box::new(self.read_word())));
         }
         if rest.starts_with('"') {
-            return Ok(TokenKind::Quoted(Box::new(self.read_string()?)));
+            return self.read_string();
         }
         let Some((spelling, symbol)) =
             SYMBOLS.iter().find(|(spelling, _)| rest.starts_with(spelling))
@@ -279,31 +322,34 @@ impl<'a> LineReader<'a> {
         TokenText { text, slots }
     }
 
-    fn read_string(&mut self) -> Result<TokenText<'a>, ParseError> {
+    fn read_string(&mut self) -> Result<TokenKind<'a>, ParseError> {
         let opening_quote = self.position;
         self.advance(1);
-        let mut text = String::new();
+        let mut bytes = Vec::new();
         let mut slots = Vec::new();
         loop {
             let rest = self.rest();
             let literal_len = rest.find(['"', '\\', '$']).unwrap_or(rest.len());
             let (literal, special) = rest.split_at(literal_len);
-            text.push_str(literal);
+            bytes.extend(literal.as_bytes());
             self.advance(literal.len());
-            if let Some(after_backslash) = special.strip_prefix('\\') {
+            if let Some(byte) = special.strip_prefix('\\').and_then(escaped_byte) {
+                bytes.push(byte);
+                self.advance(r"\x00".len());
+            } else if let Some(after_backslash) = special.strip_prefix('\\') {
                 let (c, length) = escaped_char(after_backslash)
                     .ok_or_else(|| self.invalid_escape(after_backslash))?;
-                text.push(c);
+                bytes.extend(c.encode_utf8(&mut [0; 4]).as_bytes());
                 self.advance(1 + length);
             } else if special.starts_with(COUNTER) {
-                slots.push(text.len());
+                slots.push(bytes.len());
                 self.advance(COUNTER.len());
             } else if special.starts_with('$') {
-                text.push('$');
+                bytes.push(b'$');
                 self.advance(1);
             } else if special.starts_with('"') {
                 self.advance(1);
-                return Ok(TokenText { text: Cow::Owned(text), slots });
+                return Ok(TokenKind::of_string(&bytes, slots));
             } else {
                 let message = "this string has no closing `\"` on its line";
                 return Err(ParseError::custom(opening_quote, message));
@@ -332,24 +378,30 @@ impl<'a> LineReader<'a> {
 /// Reads what follows a backslash in a string. Returns the character that it stands for, and its length in bytes. The
 /// escapes include all that [`crate::raft::text::visible`] writes.
 pub(super) fn escaped_char(after_backslash: &str) -> Option<(char, usize)> {
-    let from_hex = |digits: &str| {
-        let is_hex = digits.bytes().all(|byte| byte.is_ascii_hexdigit());
-        char::from_u32(u32::from_str_radix(digits, 16).ok().filter(|_| is_hex)?)
-    };
     match after_backslash.chars().next()? {
         c @ ('"' | '\\' | '$') => Some((c, 1)),
         'n' => Some(('\n', 1)),
         'r' => Some(('\r', 1)),
         't' => Some(('\t', 1)),
         'e' => Some(('\x1b', 1)),
-        // A higher byte would not be UTF-8.
-        'x' => Some((from_hex(after_backslash.get(1..3)?).filter(char::is_ascii)?, "x00".len())),
+        // A higher byte is not a character.
+        'x' => Some((escaped_byte(after_backslash).filter(u8::is_ascii)?.into(), "x00".len())),
         'u' => {
             let (digits, _) = after_backslash.strip_prefix("u{")?.split_once('}')?;
-            Some((from_hex(digits)?, "u{}".len() + digits.len()))
+            Some((char::from_u32(from_hex(digits)?)?, "u{}".len() + digits.len()))
         }
         _ => None,
     }
+}
+
+/// Reads `x00` to `xff` after a backslash.
+fn escaped_byte(after_backslash: &str) -> Option<u8> {
+    u8::try_from(from_hex(after_backslash.strip_prefix('x')?.get(..2)?)?).ok()
+}
+
+fn from_hex(digits: &str) -> Option<u32> {
+    let is_hex = digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+    u32::from_str_radix(digits, 16).ok().filter(|_| is_hex)
 }
 
 /// Whether the bytes start with a letter, a digit, `_` or `$i`.

@@ -84,7 +84,6 @@ fn a_command_that_cannot_be_kept_is_refused() {
         ("preset s1 log=[1:x=1]; preset s2 log=[1:x=2]", "two commands"),
         ("preset s1 log=[1x2:x=1]", "must follow a plain term"),
         ("preset s1 log=[1n:x=1]", "must follow a plain term"),
-        ("preset s1 log=[1x1000 1:x=1]", "up to #1000"),
         ("preset s1 log=[1:\"\"=b]", "a key must be"),
         ("preset s1 log=[1:x]", "`=`"),
     ];

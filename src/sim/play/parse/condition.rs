@@ -160,10 +160,12 @@ fn read_request(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
     };
     cursor.advance();
     let is_equal = fields::need_equality(cursor)?;
-    cursor.add_expected(Expected::Described("a value in double quotes"));
-    let outcome = match cursor.take_quoted() {
-        Some(value) => ExpectedOutcome::Value(value.as_bytes().into()),
-        None => cursor.need_choice(OUTCOMES)?,
+    let value = "a value in double quotes";
+    let outcome = if cursor.is_quoted() {
+        ExpectedOutcome::Value(cursor.need_bytes(value)?)
+    } else {
+        cursor.add_expected(Expected::Described(value));
+        cursor.need_choice(OUTCOMES)?
     };
     Ok(Condition::Request { name, is: is_equal, outcome })
 }

@@ -6,6 +6,7 @@
 use super::expected::{Expected, Vocabulary, describe_alternatives};
 use super::scope::Scope;
 use crate::raft::ids::{NODES_MAX, NodeId};
+use crate::raft::text::visible_bytes;
 use crate::sim::play::names::{is_number, node_word};
 use crate::sim::play::parse_error::{
     HELP_POINTER, ParseError, ParseErrorKind, nearest, printable_word,
@@ -14,6 +15,7 @@ use crate::sim::play::statement::SourcePosition;
 use crate::sim::play::token::{Symbol, Token, TokenKind};
 use crate::sim::play::verbs::verb_called;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 pub struct Cursor<'t> {
     tokens: &'t [Token<'t>],
@@ -76,7 +78,8 @@ impl<'t> Cursor<'t> {
     }
 
     pub fn is_quoted(&self) -> bool {
-        self.peek(0).is_some_and(|token| matches!(token.kind, TokenKind::Quoted(_)))
+        self.peek(0)
+            .is_some_and(|token| matches!(token.kind, TokenKind::Quoted(_)) || token.is_binary())
     }
 
     /// Consumes a token, and clears the expected alternatives.
@@ -212,12 +215,12 @@ impl<'t> Cursor<'t> {
         self.take_number(bounds)?.ok_or_else(|| self.unexpected())
     }
 
-    /// Parses a word or a string. The description names it in errors.
-    pub fn need_text(&mut self, description: &'static str) -> Result<&'t str, ParseError> {
+    /// Parses a word or a string, which may hold any bytes. The description names it in errors.
+    pub fn need_bytes(&mut self, description: &'static str) -> Result<Arc<[u8]>, ParseError> {
         self.add_expected(Expected::Described(description));
-        let content = self.peek(0).and_then(Token::content).ok_or_else(|| self.unexpected())?;
+        let bytes = self.peek(0).and_then(Token::bytes).ok_or_else(|| self.unexpected())?;
         self.advance();
-        Ok(&content.text)
+        Ok(bytes)
     }
 
     pub fn need_quoted(&mut self, description: &'static str) -> Result<&'t str, ParseError> {
@@ -289,6 +292,9 @@ impl<'t> Cursor<'t> {
 
     /// The next token, as an error quotes it.
     pub fn describe_next(&self) -> String {
+        if let Some(bytes) = self.peek(0).filter(|token| token.is_binary()).and_then(Token::bytes) {
+            return format!("\"{}\" (not UTF-8)", printable_word(&visible_bytes(&bytes)));
+        }
         match self.peek(0).map(|token| &token.kind) {
             Some(TokenKind::Word(content)) => format!("`{}`", printable_word(&content.text)),
             Some(TokenKind::Quoted(content)) => format!("\"{}\"", printable_word(&content.text)),

@@ -156,16 +156,12 @@ pub(super) fn substitute_counter<'a>(
     };
     let mut tokens = tokens.to_vec();
     for token in tokens.iter_mut().filter(|token| token.has_counter()) {
-        match &mut token.kind {
-            TokenKind::Word(_) if iteration.is_none() => {
-                let message = "`$i` works only inside a `repeat`";
-                return Err(ParseError::custom(token.place, message));
-            }
-            TokenKind::Word(content) | TokenKind::Quoted(content) => {
-                content.text = Cow::Owned(content.filled(&replacement));
-                content.slots.clear();
-            }
-            TokenKind::Symbol(_) | TokenKind::LineEnd => {}
+        if token.as_word().is_some() && iteration.is_none() {
+            return Err(ParseError::custom(token.place, "`$i` works only inside a `repeat`"));
+        }
+        if let TokenKind::Word(content) | TokenKind::Quoted(content) = &mut token.kind {
+            content.text = Cow::Owned(content.filled(&replacement));
+            content.slots.clear();
         }
     }
     Ok(Cow::Owned(tokens))

@@ -13,9 +13,7 @@ use crate::sim::explain::logs::GivenCommand;
 use crate::sim::play::log_literal::{EntryKind, EntryRun};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;
-use crate::sim::play::presets::{
-    COMMAND_INDEX_MAX, PresetField, PresetLine, PresetVote, apply_presets,
-};
+use crate::sim::play::presets::{PresetField, PresetLine, PresetVote, apply_presets};
 use crate::sim::play::print::FOUND_BY_FUZZ;
 use crate::sim::play::settings::read_in_header;
 use crate::sim::play::statement::{COMPARED_MAX, SourcePosition};
@@ -230,8 +228,7 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
             let log_position = cursor.position();
             let log = cursor.need_log_with(|cursor, run, index| {
                 if cursor.is_symbol(0, Symbol::Colon) {
-                    line.commands
-                        .push(((Index(index), run.term), need_command(cursor, run, index)?));
+                    line.commands.push(((Index(index), run.term), need_command(cursor, run)?));
                 }
                 Ok(())
             })?;
@@ -245,17 +242,12 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
     Ok(())
 }
 
-/// Parses the `:x=3` after the entry at `index`, which is the last of `run`.
-fn need_command(
-    cursor: &mut Cursor<'_>,
-    run: EntryRun,
-    index: u64,
-) -> Result<GivenCommand, ParseError> {
+/// Parses the `:x=3` after a run of entries.
+fn need_command(cursor: &mut Cursor<'_>, run: EntryRun) -> Result<GivenCommand, ParseError> {
     let position = cursor.position();
     cursor.need_symbol(Symbol::Colon)?;
-    if run.count != 1 || run.kind != EntryKind::Command || index > COMMAND_INDEX_MAX {
-        let message =
-            format!("a command must follow a plain term, up to #{COMMAND_INDEX_MAX}: `2:x=3`");
+    if run.count != 1 || run.kind != EntryKind::Command {
+        let message = "a command must follow a plain term: `2:x=3`";
         return Err(ParseError::custom(position, message));
     }
     need_preset_command(cursor)

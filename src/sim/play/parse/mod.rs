@@ -122,10 +122,28 @@ pub(crate) fn parse_line_from(
     names: &NamesInUse,
 ) -> Result<Vec<Statement>, ParseError> {
     check_size(text.len())?;
+    read_line(text, Scope { source, ..Scope::new(setup.nodes, names.clone()) })
+}
+
+/// Like [`parse_play`], for a part of a session. It has no size limit, because a session holds the runs that are too
+/// large for a play.
+pub(crate) fn parse_session_play(text: &str) -> Result<Play, ParseError> {
+    parse_normalized(&normalize(text), &Setup::default(), &mut 0)
+}
+
+/// Like [`parse_line`], for a line of a session. It has no size limit, because a single value can exceed that of a play.
+pub(crate) fn parse_session_line(
+    text: &str,
+    setup: &Setup,
+    names: &NamesInUse,
+) -> Result<Vec<Statement>, ParseError> {
+    read_line(text, Scope::new(setup.nodes, names.clone()))
+}
+
+fn read_line(text: &str, scope: Scope) -> Result<Vec<Statement>, ParseError> {
     let text = normalize(text);
     let tokens = tokens(&text);
     let outline = outline(&tokens);
-    let scope = Scope { source, ..Scope::new(setup.nodes, names.clone()) };
     let result = read_statements(&tokens, &outline.items, scope, outline.is_complete(), &mut 0);
     earliest_error(result, outline.error)
 }

@@ -10,7 +10,6 @@ use crate::sim::play::names::{Name, is_number, node_word};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{COMPARED_MAX, COUNT_MAX};
 use crate::sim::play::token::Symbol;
-use std::sync::Arc;
 
 const NODE_GROUPS: &[(&str, NodeSelector)] =
     &[("all", NodeSelector::All), ("live", NodeSelector::Live), ("leader", NodeSelector::Leader)];
@@ -104,11 +103,6 @@ impl Cursor<'_> {
     /// An optional count, 1 by default.
     pub fn take_count_or_one(&mut self) -> Result<u64, ParseError> {
         Ok(self.take_number(1..=COUNT_MAX)?.unwrap_or(1))
-    }
-
-    /// A word or string as bytes.
-    pub fn need_bytes(&mut self, description: &'static str) -> Result<Arc<[u8]>, ParseError> {
-        Ok(self.need_text(description)?.as_bytes().into())
     }
 
     /// Takes `as NAME`; the name must be unused.

@@ -1,6 +1,7 @@
 //! Printer for conditions, with their fields and values.
 
-use super::words::{bindings_text, nodes_text, quoted, traffic_text, value_text_quoted_if};
+use super::words::{bindings_text, nodes_text, traffic_text, value_text_quoted_if};
+use crate::raft::text::string_literal;
 use crate::sim::cluster::action::{MessageFilter, NodeSelector};
 use crate::sim::play::condition::{
     AND, Bound, Comparison, Condition, ExpectedOutcome, FieldTest, OPERATORS, OUTCOMES, Same,
@@ -81,7 +82,7 @@ fn equality_text(is_equal: bool) -> &'static str {
 
 pub(in crate::sim::play) fn expected_text(expected: &ExpectedOutcome) -> String {
     if let ExpectedOutcome::Value(value) = expected {
-        return quoted(&String::from_utf8_lossy(value));
+        return string_literal(value);
     }
     let row = OUTCOMES.iter().find(|(_, outcome)| outcome == expected);
     let (word, _) = row.expect("every other outcome has a word");

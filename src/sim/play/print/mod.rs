@@ -1,6 +1,6 @@
 //! Play printer: the canonical text of every action, statement, condition and setup, which parses back to the same value.
 //!
-//! Bytes that are not UTF-8 cannot be expressed, and print as U+FFFD. The inverse is `super::parse`.
+//! The inverse is `super::parse`.
 
 mod condition;
 mod words;
@@ -11,7 +11,6 @@ pub(crate) use words::with_raw_characters;
 pub use words::{bindings_text, link_text, nodes_text, quoted, traffic_text, value_text};
 
 use super::log_literal::EntryKind;
-use super::presets::COMMAND_INDEX_MAX;
 use super::settings::non_default_settings;
 use super::statement::{Instruction, Play, Statement};
 use super::verbs::instruction_text;
@@ -133,9 +132,7 @@ fn preset_log_text(log: &RaftLog) -> String {
     let mut words = Vec::new();
     for entry in log.iter() {
         let suffix = EntryKind::from_payload(entry.payload).suffix();
-        let command =
-            if entry.index.0 <= COMMAND_INDEX_MAX { GivenCommand::of(entry) } else { None };
-        let command = command
+        let command = GivenCommand::of(entry)
             .and_then(|it| it.in_play())
             .map(|command| format!(":{command}"))
             .unwrap_or_default();

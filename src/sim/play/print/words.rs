@@ -1,7 +1,7 @@
 //! Printers for arguments that several statements share: nodes, links, keys, values and strings.
 
 use crate::raft::ids::NodeId;
-use crate::raft::text::visible;
+use crate::raft::text::string_literal;
 use crate::sim::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::sim::play::token::{escaped_char, is_single_word};
 
@@ -37,12 +37,7 @@ pub(in crate::sim::play) fn node_list_text(nodes: &[NodeId]) -> String {
 
 /// A key or value: a bare word if possible, otherwise quoted.
 pub fn value_text(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(bytes);
-    if text.len() <= BARE_WORD_BYTES_MAX && is_single_word(&text) {
-        text.into_owned()
-    } else {
-        quoted(&text)
-    }
+    value_text_quoted_if(bytes, |_| false)
 }
 
 /// Like [`value_text`], but also quoted if `is_ambiguous` says that the bare word would be ambiguous.
@@ -50,8 +45,12 @@ pub(in crate::sim::play) fn value_text_quoted_if(
     bytes: &[u8],
     is_ambiguous: impl Fn(&str) -> bool,
 ) -> String {
-    let text = String::from_utf8_lossy(bytes);
-    if is_ambiguous(&text) { quoted(&text) } else { value_text(bytes) }
+    let is_bare =
+        |text| bytes.len() <= BARE_WORD_BYTES_MAX && is_single_word(text) && !is_ambiguous(text);
+    match str::from_utf8(bytes) {
+        Ok(text) if is_bare(text) => text.to_owned(),
+        _ => string_literal(bytes),
+    }
 }
 
 /// Longer texts are always quoted.
@@ -60,20 +59,11 @@ const BARE_WORD_BYTES_MAX: usize = 4096;
 /// The text in double quotes, with `"`, `\` and `$i` escaped. Control characters and invisible characters are escaped
 /// too, so that a terminal can safely show the file.
 pub fn quoted(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    let mut chars = text.chars().peekable();
-    while let Some(c) = chars.next() {
-        let starts_slot = c == '$' && chars.peek() == Some(&'i');
-        if matches!(c, '"' | '\\') || starts_slot {
-            escaped.push('\\');
-        }
-        escaped.push(c);
-    }
-    format!("\"{}\"", visible(&escaped))
+    string_literal(text.as_bytes())
 }
 
 /// Rewrites printed statements with the characters themselves in place of their escapes, as releases up to 0.1.12 print
-/// them. The result parses to the same statements, so a line feed keeps its escape.
+/// them. The result parses to the same statements, so a line feed and a byte that is not UTF-8 keep their escapes.
 pub(crate) fn with_raw_characters(printed: &str) -> String {
     let mut raw = String::with_capacity(printed.len());
     let mut rest = printed;

@@ -132,10 +132,6 @@ pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
         ),
         ("membership changes (every server votes)", view.has_changed_members()),
         (
-            "commands that are not one line of text",
-            any(|it| it.log().iter().any(GivenCommand::is_inexpressible)),
-        ),
-        (
             "clients",
             view.load().is_some() || any(|it| it.waiting().count() + it.reads().count() > 0),
         ),

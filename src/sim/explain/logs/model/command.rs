@@ -4,7 +4,7 @@ use crate::raft::command::{Command, Serial};
 use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::{decode_command, put_command, put_serial, serial_of};
 use crate::raft::log::{Entry, LogPosition};
-use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, visible, visible_bytes};
+use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, string_literal, visible_bytes};
 use std::fmt;
 use std::sync::Arc;
 
@@ -31,23 +31,20 @@ impl GivenCommand {
         Self::set(&format!("k{index}"), &format!("t{term}"))
     }
 
-    /// Returns `None` for the default command, a configuration, and a command that a play cannot express.
+    /// Returns `None` for the default command and for a configuration.
     pub(crate) fn of(entry: Entry<'_>) -> Option<Self> {
-        let command = Self(entry.payload.as_bytes().into());
-        let is_command = command.is_noop() || decode_command(&command.0).is_ok();
-        (is_command
-            && !Self::is_inexpressible(entry)
-            && command != Self::default_at(entry.position()))
-        .then_some(command)
-    }
-
-    /// Whether an entry has a key or a value that a play cannot express.
-    pub(crate) fn is_inexpressible(entry: Entry<'_>) -> bool {
-        let is_text = |bytes| str::from_utf8(bytes).is_ok();
-        decode_command(entry.payload.as_bytes()).is_ok_and(|command| match command {
-            Command::Set { key, value } => !is_text(key) || !is_text(value),
-            _ => !is_text(command.key()),
-        })
+        let payload = entry.payload.as_bytes();
+        let is_given = match decode_command(payload) {
+            // This avoids building the default command, because a preset can have a million of them.
+            Ok(Command::Set { key: [b'k', index @ ..], value: [b't', term @ ..] }) => {
+                serial_of(payload).is_some()
+                    || !spells(index, entry.index.0)
+                    || !spells(term, entry.term.0)
+            }
+            Ok(_) => true,
+            Err(_) => payload == [NOOP],
+        };
+        is_given.then(|| Self(payload.into()))
     }
 
     pub(crate) fn payload(&self) -> &[u8] {
@@ -76,17 +73,20 @@ impl GivenCommand {
 
     /// Writes the arguments of a play's `submit`, such as `del x from c1 2`. Returns `None` for a no-op.
     pub(crate) fn in_play(&self) -> Option<String> {
-        let mut text = decode_command(&self.0).ok()?.in_brief(|bytes| {
-            let text = String::from_utf8_lossy(bytes);
-            if is_word(&text) {
-                text.into_owned()
-            } else {
-                visible(&in_quotes(&text.replace('\\', "\\\\")).replace("$i", "\\$i")).into()
-            }
-        });
+        let mut text =
+            decode_command(&self.0).ok()?.in_brief(|bytes| match str::from_utf8(bytes) {
+                Ok(text) if is_word(text) => text.to_owned(),
+                _ => string_literal(bytes),
+            });
         text.extend(serial_of(&self.0).map(|it| format!(" from c{} {}", it.client, it.number)));
         Some(text)
     }
+}
+
+/// Whether these bytes are a positive number's usual digits.
+fn spells(digits: &[u8], number: u64) -> bool {
+    matches!(digits, [b'1'..=b'9', ..])
+        && str::from_utf8(digits).is_ok_and(|text| text.parse() == Ok(number))
 }
 
 /// Whether a key or a value needs no quotes anywhere.
