@@ -24,15 +24,21 @@ pub const KEEP_THE_LOG: &str = "Never delete the log or its snapshot, because th
 pub const NEW_RUN: &str = "`granary-tui new-run` begins a new run";
 /// The reason given when recording stops to leave space for the log.
 pub const NEARLY_FULL: &str = "the disk is nearly full";
+/// The reason given when a new record cannot copy the log and snapshot that it begins with.
+pub const NO_ROOM_FOR_COPY: &str =
+    "the disk is nearly full, so it had no room for a copy of the log";
 /// The reason given when the record has been emptied.
 pub const EMPTIED: &str = "the disk was full, so it was emptied to make room for the log";
 
 /// For a record that has ended for this reason.
 pub fn record_end_advice(reason: &str) -> String {
-    if [NEARLY_FULL, EMPTIED].contains(&reason) {
-        format!("{NEW_RUN}. {KEEP_THE_LOG}")
-    } else {
-        NEW_RUN.to_owned()
+    match reason {
+        // A new run deletes the old record, but that frees nothing if the old one never got its copy.
+        NO_ROOM_FOR_COPY => format!(
+            "`granary-tui new-run` helps only after you free some space or enlarge the disk. {KEEP_THE_LOG}"
+        ),
+        NEARLY_FULL | EMPTIED => format!("{NEW_RUN}. {KEEP_THE_LOG}"),
+        _ => NEW_RUN.to_owned(),
     }
 }
 

@@ -314,3 +314,22 @@ fn a_disk_that_reports_no_free_space_but_has_some_takes_writes() {
     (0..60).for_each(|version| cluster.set("Only key", &value(version, 400_000)));
     assert_all_run(&mut cluster);
 }
+
+#[test]
+fn a_replay_says_that_a_new_record_had_no_room_for_its_first_log() {
+    let cluster = Cluster::stopped(1);
+    let Some(_disk) = SmallDisk::under(&cluster, 1, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    let write_all =
+        || (0..50).for_each(|number| cluster.set(&key(number), &value(number, 100_000)));
+    write_all();
+    assert_eq!(cluster.admin("new-run").0, 0);
+    // These writes make the server compact the log that the record began with.
+    (0..3).for_each(|_| write_all());
+    let while_running = cluster.replay_records(2, &[]);
+    cluster.stop();
+    for output in [while_running, cluster.replay_records(2, &[]), cluster.output(1)] {
+        assert!(output.contains("had no room") && output.contains("enlarge the disk"), "{output}");
+        assert!(!output.contains("cut short"), "{output}");
+    }
+}

@@ -9,7 +9,7 @@ use super::snapshot_file;
 use super::space::{self, FIRST_LOG};
 use crate::raft::ids::Index;
 use crate::raft::snapshot::CHUNK_BYTES;
-use crate::serve::advice::NEARLY_FULL;
+use crate::serve::advice::NO_ROOM_FOR_COPY;
 use anyhow::{Context, Result, anyhow, ensure};
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
@@ -109,7 +109,7 @@ impl Original {
         for offset in (0..self.length).step_by(CHUNK_BYTES) {
             let remaining = self.length - offset;
             ensure!(!is_cancelled.load(Ordering::Relaxed), "the copy was cancelled");
-            ensure!(space::has_room(&copy.file, remaining, reserve), NEARLY_FULL);
+            ensure!(space::has_room(&copy.file, remaining, reserve), NO_ROOM_FOR_COPY);
             chunk.truncate(usize::try_from(remaining).unwrap_or(usize::MAX));
             let result = self.file.read_exact_at(&mut chunk, offset);
             result.with_context(cannot("make", &self.copy_path))?;

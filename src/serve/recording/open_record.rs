@@ -7,7 +7,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::log::wal::WalContents;
 use crate::raft::snapshot::Snapshot;
 use crate::raft::storage::Recovered;
-use crate::serve::advice::{NEW_RUN, record_end_advice};
+use crate::serve::advice::{NEARLY_FULL, NEW_RUN, NO_ROOM_FOR_COPY, record_end_advice};
 use crate::serve::disk::progress_file::{Checkpoint, ProgressFile};
 use crate::serve::disk::record_reader::RecordReader;
 use crate::serve::disk::server_file::ServerFile;
@@ -58,6 +58,11 @@ pub fn with_advice(error: &Error) -> Error {
     anyhow!("{error:#}; {NEW_RUN}")
 }
 
+/// The error for a record that has ended with nothing to replay.
+fn ended_error(id: NodeId, reason: &str) -> Error {
+    anyhow!("the record of {id} has ended: {reason}; {}", record_end_advice(reason))
+}
+
 impl Expectation {
     fn read(folder: &Path) -> Self {
         let server = ServerFile::peek(folder);
@@ -90,7 +95,7 @@ impl OpenRecord {
             }
             Ok(None) => {
                 if let Some(reason) = &expectation.checkpoint.ended {
-                    bail!("the record of {id} has ended: {reason}; {}", record_end_advice(reason));
+                    return Err(ended_error(id, reason));
                 }
                 ensure!(expectation.stopped_life.is_none(), incomplete_message(id));
                 return Ok(None);
@@ -193,21 +198,30 @@ impl OpenRecord {
         if began_empty {
             return Ok(Recovered::default());
         }
-        self.read_first_disk(setup, loaded)
-            .with_context(|| {
-                format!("the state that {} began with is lost", self.reader.path.display())
-            })
-            .map_err(|error| with_advice(&error))
+        self.read_first_disk(setup, loaded).map_err(|error| {
+            let ended = self.expectation.checkpoint.ended.as_deref();
+            if matches!(ended, Some(NEARLY_FULL | NO_ROOM_FOR_COPY))
+                && !self.folder.join(FIRST_LOG).exists()
+            {
+                return ended_error(self.id, NO_ROOM_FOR_COPY);
+            }
+            let record = self.reader.path.display();
+            with_advice(&error.context(format!("the state that {record} began with is lost")))
+        })
     }
 
-    /// Reads the copies of the first log and snapshot, or the live files if there are no copies. That is safe because
-    /// compaction waits for the copy, and releases that made no copy never compacted.
+    /// Reads the copies of the first log and snapshot. Without copies, the live files will do until they are compacted.
     fn read_first_disk(&self, setup: &Setup, loaded: &[Arc<Snapshot>]) -> Result<Recovered> {
         let copy = self.folder.join(FIRST_LOG);
         let live = self.folder.join("log");
         let path = if copy.exists() { &copy } else { &live };
         let length = self.reader.first.kept_bytes;
-        let contents = log_reader::read(path, length, setup)?.filter(|log| log.length == length);
+        let contents = log_reader::read(path, length, setup)?;
+        let is_compacted = |contents: &WalContents| contents.log.base().index > self.reader.base;
+        if *path == live && contents.as_ref().is_some_and(is_compacted) {
+            bail!("{} is missing, and the log has been compacted since", copy.display());
+        }
+        let contents = contents.filter(|log| log.length == length);
         let WalContents { hard_state, log, snapshot, .. } =
             contents.with_context(|| format!("{} is cut short", path.display()))?;
         let mut disk = Recovered { hard_state, log, ..Recovered::default() };
