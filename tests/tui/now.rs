@@ -74,7 +74,9 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         }
         window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");
         window.line("tick 5; split s1 s2 | s3 s4 s5; submit set x 6").sees("cannot commit them.");
-        window.line("tick 30; heal").sees("term 2 has begun. It steps down");
+        window
+            .line("tick 30; heal")
+            .sees("s4 leads term 2, but s2 still acts as leader. It steps down");
         window.line("tick 4").sees("s1 and s2 deleted x=6 (#3). It was never committed.");
         pipelined_after(
             5,
@@ -401,4 +403,24 @@ fn it_does_not_rule_out_an_election_under_chaos() {
         .line("chaos")
         .sees("won with a majority")
         .misses("prevent an election");
+}
+
+#[test]
+fn now_names_both_leaders() {
+    let split = "elect s1; settle; split 12|345; elect s5; settle";
+    for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+        for (line, words) in [
+            ("tick", "s5 leads term 2, but s1 still acts as leader. With only 2 of 5, s1 cannot"),
+            ("heal", "s5 leads term 2, but s1 still acts as leader. It steps down"),
+            ("pause s3", "There are 2 leaders: s1 and s5."),
+            ("crash s3", "There are 2 leaders: s1 and s5."),
+        ] {
+            let mut window = after(5, split).sized(width, height);
+            let rows = now_lines(&window.line(line).frame());
+            // In a wide window, another pane follows on the same rows.
+            let lines: Vec<_> =
+                rows.iter().filter_map(|row| row.split('│').next()).map(str::trim).collect();
+            assert!(lines.join(" ").contains(words), "{}", window.shown());
+        }
+    }
 }

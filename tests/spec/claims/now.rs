@@ -183,7 +183,9 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("sN still acts as leader, but term N has begun", |m, n| {
         let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
-        m.leaders().any(|s| s.id == n[0] && s.term() < n[1]) && has_begun
+        m.leaders().any(|s| s.id == n[0] && s.term() < n[1])
+            && has_begun
+            && m.leaders().all(|s| s.term() != n[1])
     }),
     ("It steps down as soon as it hears of that term", steps_down_at_first_message),
     ("sN copies W to the others", |m, n| {
@@ -204,7 +206,21 @@ const SENTENCES: &[(&str, Judge)] = &[
             && !m.eventually_holds("tick 8", |spec| leaders(spec).any(is_overdue))
     }),
     ("sN still acts as leader, but reaches only N of N", |m, n| {
-        m.leaders().any(|s| s.id == n[0]) && n[1..] == [m.reach(n[0]), m.size()]
+        m.leaders().any(|s| s.id == n[0])
+            && n[1..] == [m.reach(n[0]), m.size()]
+            // A leader of the majority would have to be named.
+            && m.leaders().all(|s| m.reach(s.id) < m.majority())
+    }),
+    ("sN leads term N, but sN still acts as leader", |m, n| {
+        m.leaders().any(|s| [s.id, s.term()] == n[..2])
+            && m.leaders().any(|s| s.id == n[2] && s.term() < n[1])
+    }),
+    ("With only N of N, sN cannot commit new writes", |m, n| {
+        n[3..] == [m.reach(n[2]), m.size(), n[2]] && m.takes_write_in_vain(n[2]) == Some(true)
+    }),
+    ("There are N leaders: sN", |m, n| {
+        let ids: Vec<_> = m.leaders().map(|s| s.id).collect();
+        n.strip_suffix(&ids[..]).is_some_and(|rest| rest.ends_with(&[ids.len() as u64]))
     }),
     ("sN both act as leader", |m, n| {
         n[0] != n[1] && n.iter().all(|id| m.leaders().any(|s| s.id == *id))
@@ -368,11 +384,11 @@ fn are_catching_up(m: &Moment<'_>, n: &[u64]) -> bool {
 }
 
 fn steps_down_at_first_message(m: &Moment<'_>, n: &[u64]) -> bool {
-    let still_leads =
-        |spec: &Spec| leaders(spec).any(|s| s.id == n[0] && s.term() == m.s(n[0]).term());
+    let ([id, term] | [_, term, id]) = *n else { return false };
+    let still_leads = |spec: &Spec| leaders(spec).any(|s| s.id == id && s.term() == m.s(id).term());
     let news_in_flight = |spec: &Spec| {
-        let incoming = spec.messages.values().filter(|packet| packet.to == n[0]);
-        incoming.filter(|it| it.term >= n[1] && !spec.cut.contains(&(it.from, it.to))).count()
+        let incoming = spec.messages.values().filter(|packet| packet.to == id);
+        incoming.filter(|it| it.term >= term && !spec.cut.contains(&(it.from, it.to))).count()
     };
     let mut in_flight = news_in_flight(&m.truth.spec);
     let ignores_news = |spec: &Spec| {

@@ -1,6 +1,6 @@
 //! The sentences of the Now pane. Later sentences are left out if there is no room, so none may depend on a later one.
 
-use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::Entry;
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
@@ -19,6 +19,22 @@ use crate::tui::view_model::words::{
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
 pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
+    let mut sentences = describe_situation(view, situation);
+    let leaders = view.facts.servers_where(|node| node.role() == Some(Role::Leader));
+    let is_named = |id: NodeId| sentences.iter().any(|it| it.contains(&id.to_string()));
+    if leaders.len() > 1 && !leaders.iter().all(is_named) {
+        // The first sentence of these situations stands alone, and a second leader matters more than the rest.
+        let index = match situation {
+            Situation::Disturbed { .. } | Situation::NoMajority { .. } => sentences.len().min(1),
+            _ => sentences.len(),
+        };
+        sentences
+            .insert(index, format!("There are {} leaders: {}.", leaders.len(), joined(leaders)));
+    }
+    sentences
+}
+
+fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     match situation {
         Situation::Disturbed { disturbance, reached } => {
             let stall = if view.facts.is_standard_raft() { view.facts.stall() } else { None };
@@ -67,7 +83,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         ],
         Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
             yields_to_any_message,
-            format!("{leader} still acts as leader, but term {higher_term} has begun."),
+            describe_outdated(view, leader, higher_term),
             "It steps down as soon as it hears of that term.",
         ),
         Situation::Write { reached, entry } => {
@@ -79,10 +95,9 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             ]
         }
         Situation::Copied { reached, entry, holders } => describe_copied(reached, entry, holders),
-        Situation::MinorityLeader { reached, .. } => vec![
-            format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
-            "It takes new writes, but cannot commit them.".to_owned(),
-        ],
+        Situation::MinorityLeader { reached, successor, .. } => {
+            describe_minority_leader(reached, successor)
+        }
         Situation::NoLeader { are_timers_undisturbed, .. } => one_or_two_sentences(
             are_timers_undisturbed,
             "There is no leader to send heartbeats.".to_owned(),
@@ -99,6 +114,33 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             describe_led(view, votes, reached, is_secure)
         }
     }
+}
+
+fn describe_outdated(view: &View<'_>, leader: NodeId, higher_term: Term) -> String {
+    let mut leaders = view.cluster.nodes().filter(|node| node.role() == Some(Role::Leader));
+    match leaders.find(|node| node.hard_state().term == higher_term) {
+        Some(successor) => describe_two_leaders(successor, leader),
+        None => format!("{leader} still acts as leader, but term {higher_term} has begun."),
+    }
+}
+
+fn describe_minority_leader(reached: Tally, successor: Option<NodeView<'_>>) -> Vec<String> {
+    let leader = reached.server();
+    match successor {
+        Some(successor) => vec![
+            describe_two_leaders(successor, leader),
+            format!("With only {reached}, {leader} cannot commit new writes."),
+        ],
+        None => vec![
+            format!("{leader} still acts as leader, but reaches only {reached}."),
+            "It takes new writes, but cannot commit them.".to_owned(),
+        ],
+    }
+}
+
+fn describe_two_leaders(successor: NodeView<'_>, old_leader: NodeId) -> String {
+    let term = successor.hard_state().term;
+    format!("{} leads term {term}, but {old_leader} still acts as leader.", successor.id())
 }
 
 fn describe_led(view: &View<'_>, votes: Tally, reached: Tally, is_secure: bool) -> Vec<String> {
