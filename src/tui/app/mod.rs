@@ -53,6 +53,8 @@ impl App {
             message_report: None,
             found: None,
             earlier_runs: Vec::new(),
+            left_runs: Vec::new(),
+            has_just_left_run: false,
             completions_are_stale: false,
             unsaved_progress: None,
             now: 0,
@@ -66,11 +68,12 @@ impl App {
         app
     }
 
-    /// The runs that were set aside, then the current one. Each comes with the name of the file that holds its current
+    /// The other open runs, then the current one. Each comes with the name of the file that holds its current
     /// moment, if any.
     pub fn into_runs(self) -> impl Iterator<Item = (Simulation, Option<String>)> {
         let current = Run { simulation: self.simulation, ui: self.ui };
-        self.earlier_runs.into_iter().chain([current]).map(|Run { simulation, ui }| {
+        let runs = self.left_runs.into_iter().chain(self.earlier_runs).chain([current]);
+        runs.map(|Run { simulation, ui }| {
             let is_saved = ui.saved_at == Some(simulation.history().here());
             let file_name = if is_saved { ui.saved_as } else { None };
             (simulation, file_name)

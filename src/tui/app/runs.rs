@@ -1,14 +1,17 @@
 //! The stack of runs. Opening a play or a new cluster sets the current run aside, and the user can return to it.
+//!
+//! A run with the user's work is never closed silently. If the user returns from it, it stays open as a *left* run. Left
+//! runs are not on the stack, so that undo does not lead into them.
 
 use crate::session::course::practice::Problem;
 use crate::session::course::shipped::numbered_lesson;
-use crate::session::{ShippedPlay, Simulation, shipped_play};
+use crate::session::{ShippedPlay, Simulation, given_state, reloading, shipped_play};
 use crate::tui::features::prompt::{new_cluster, plan};
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, Run, TextState};
 
-/// The most earlier runs that are kept. The oldest is dropped first.
-const EARLIER_RUNS_MAX: usize = 8;
+/// The most earlier runs that are kept, and the most left runs. The oldest is closed first.
+const RUNS_MAX: usize = 8;
 
 /// What becomes of the current run when another takes its place.
 #[derive(Clone, Copy)]
@@ -17,6 +20,8 @@ pub(crate) enum OldRun {
     SetAside,
     /// It goes to the bottom of the stack.
     SetAsideAsOldest,
+    /// It becomes the newest of the left runs.
+    Leave,
     Discard,
 }
 
@@ -81,34 +86,63 @@ impl App {
         self.ui.prompt = None;
         self.replace_run(Run { simulation, ui }, old_run);
         self.pending_logs = pending_logs;
+        if let Some(notice) = self.close_surplus_runs() {
+            self.ui.say_in_addition(notice);
+        }
     }
 
-    /// Returns to the previous run, from anywhere in the current one.
+    /// Returns to the previous run, from anywhere in the current one. Repeating this goes through all open runs.
     pub fn leave_play(&mut self) {
+        if let Some(run) = self.left_runs.pop_if(|_| self.has_just_left_run) {
+            self.return_to(run, OldRun::SetAside);
+            return;
+        }
+        for mut run in self.left_runs.drain(..).rev() {
+            // The run below it on the stack is not its original.
+            run.ui.log_panes.has_original_run = false;
+            self.earlier_runs.insert(0, run);
+        }
         let Some(mut run) = self.earlier_runs.pop() else { return };
         // Skip runs in which nothing was done.
         while run.simulation.history().tree().is_blank()
+            && !is_worth_keeping(&run.simulation)
             && let Some(older) = self.earlier_runs.pop()
         {
             run = older;
         }
-        // Keep the current run too, if the user did something in it.
-        let has_user_actions =
-            !self.simulation.narrator().is_in_play() && !self.simulation.history().is_at_start();
-        self.return_to(
-            run,
-            if has_user_actions { OldRun::SetAsideAsOldest } else { OldRun::Discard },
-        );
+        let is_kept = is_worth_keeping(&self.simulation);
+        self.return_to(run, if is_kept { OldRun::SetAsideAsOldest } else { OldRun::Discard });
     }
 
     /// Returns to the run that was set aside last. Returns whether there is one.
     pub fn go_back_to_earlier_run(&mut self) -> bool {
-        let Some(run) = self.earlier_runs.pop() else { return false };
-        self.return_to(run, OldRun::Discard);
+        let Some(index) = self.earlier_runs.len().checked_sub(1) else { return false };
+        for notice in self.return_to_earlier_run(index) {
+            self.ui.say_in_addition(notice);
+        }
         true
     }
 
+    /// Returns to this run of the stack, and leaves all later ones. The caller must show the notices, which say where
+    /// the user's work is now.
+    #[must_use]
+    pub(crate) fn return_to_earlier_run(&mut self, index: usize) -> Vec<&'static str> {
+        let skipped = self.earlier_runs.drain(index + 1..);
+        self.left_runs.extend(skipped.filter(|run| is_worth_keeping(&run.simulation)));
+        let run = self.earlier_runs.remove(index);
+        let (old_run, notice) = if given_state::is_what_if(&self.simulation) {
+            (OldRun::Leave, Some("L then u reopens the edited run"))
+        } else if is_worth_keeping(&self.simulation) {
+            (OldRun::Leave, Some("L then u reopens the run that you left"))
+        } else {
+            (OldRun::Discard, None)
+        };
+        self.return_to(run, old_run);
+        notice.into_iter().chain(self.close_surplus_runs()).collect()
+    }
+
     fn return_to(&mut self, run: Run, old_run: OldRun) {
+        self.simulation.stop();
         self.replace_run(run, old_run);
         self.ui.close_overlay();
         self.ui.pause_clock();
@@ -117,7 +151,7 @@ impl App {
 
     /// Makes a run the current one, with the user's preferences. Every change of the stack ends here.
     fn replace_run(&mut self, run: Run, old_run: OldRun) {
-        let mut previous = Run {
+        let previous = Run {
             simulation: std::mem::replace(&mut self.simulation, run.simulation),
             ui: std::mem::replace(&mut self.ui, run.ui),
         };
@@ -127,24 +161,46 @@ impl App {
         self.found = None;
         self.pending_logs = None;
         self.message_report = None;
+        self.has_just_left_run = matches!(old_run, OldRun::Leave);
         match old_run {
-            OldRun::SetAside => self.push_earlier_run(previous),
-            OldRun::SetAsideAsOldest => {
-                previous.simulation.stop();
-                self.earlier_runs.insert(0, previous);
-            }
+            OldRun::SetAside => self.earlier_runs.push(previous),
+            OldRun::SetAsideAsOldest => self.earlier_runs.insert(0, previous),
+            OldRun::Leave => self.left_runs.push(previous),
             OldRun::Discard => {}
         }
-        // A view sees only the `Ui`.
-        self.ui.earlier_runs = self.earlier_runs.len();
+        self.count_runs();
     }
 
-    fn push_earlier_run(&mut self, run: Run) {
-        self.earlier_runs.push(run);
-        while self.earlier_runs.len() > EARLIER_RUNS_MAX {
+    /// Closes the oldest runs if too many are open. Returns a notice if any of them had the user's work.
+    fn close_surplus_runs(&mut self) -> Option<&'static str> {
+        let surplus = self.left_runs.len().saturating_sub(RUNS_MAX);
+        let mut closed: Vec<_> = self.left_runs.drain(..surplus).collect();
+        while self.earlier_runs.len() > RUNS_MAX {
             // A series of edits must not push out the run that it began with.
-            let oldest_edit = self.earlier_runs[..EARLIER_RUNS_MAX].iter().position(Run::is_edit);
-            self.earlier_runs.remove(oldest_edit.unwrap_or(0));
+            let oldest_edit = self.earlier_runs[..RUNS_MAX].iter().position(Run::is_edit);
+            closed.push(self.earlier_runs.remove(oldest_edit.unwrap_or(0)));
         }
+        self.count_runs();
+        let notice = if self.ui.preferences.in_browser {
+            "an old run was closed to make room"
+        } else {
+            "an old run was closed to make room: --last=N reopens recent runs"
+        };
+        closed.iter().any(|run| is_worth_keeping(&run.simulation)).then_some(notice)
     }
+
+    /// A view sees only the `Ui`.
+    fn count_runs(&mut self) {
+        self.ui.earlier_runs = self.earlier_runs.len();
+        self.ui.left_runs = self.left_runs.len();
+    }
+}
+
+/// Whether the user has entered a run's first state, or has done something in it on any branch.
+fn is_worth_keeping(simulation: &Simulation) -> bool {
+    let is_outside_play =
+        !simulation.narrator().is_in_play() && !simulation.history().is_at_start();
+    is_outside_play
+        || reloading::has_user_work(simulation)
+        || given_state::start_play(simulation).is_some()
 }

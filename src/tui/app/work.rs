@@ -149,7 +149,8 @@ impl App {
     /// Queues new activity of server processes. Returns whether there was anything new.
     pub(crate) fn queue_server_activity(&mut self, activity: News) -> bool {
         // The run that follows the server processes may have been set aside to open a play.
-        let earlier = self.earlier_runs.iter_mut().map(|run| &mut run.simulation);
+        let earlier =
+            self.earlier_runs.iter_mut().chain(&mut self.left_runs).map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
             let follows_servers = simulation.server_backlog().is_some();
             if follows_servers {
@@ -162,7 +163,7 @@ impl App {
     /// Whether the backlog from server processes has reached its memory limit.
     #[cfg(not(target_family = "wasm"))]
     pub(crate) fn is_backlog_full(&self) -> bool {
-        let earlier = self.earlier_runs.iter().map(|run| &run.simulation);
+        let earlier = self.earlier_runs.iter().chain(&self.left_runs).map(|run| &run.simulation);
         earlier.chain([&self.simulation]).any(Simulation::is_backlog_full)
     }
 

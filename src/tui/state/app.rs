@@ -22,6 +22,10 @@ pub struct App {
     pub(crate) pending_logs: Option<PendingLogs>,
     /// Runs that were set aside to open another, oldest first.
     pub(crate) earlier_runs: Vec<Run>,
+    /// Runs with the user's work that were left to return to an earlier run, oldest first.
+    pub(crate) left_runs: Vec<Run>,
+    /// The last of `left_runs` is the run that was open before the current one.
+    pub(crate) has_just_left_run: bool,
     /// The prompt's text has changed since its completions were computed. They are recomputed once per frame.
     pub(crate) completions_are_stale: bool,
     /// A lesson's name and progress, until they are saved.

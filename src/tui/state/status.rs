@@ -1,6 +1,7 @@
 //! The status line. Only this file sets or removes it, and decides between two messages.
 //!
-//! A message replaces the previous one. The exception is a fallback message, which is shown only if there is no other.
+//! A message replaces the previous one. The exceptions are an addition to it, and a fallback message, which is shown
+//! only if there is no other.
 //!
 //! The next key removes the line. Without a key, it is removed when it may no longer be true, unless it is a warning.
 
@@ -70,6 +71,14 @@ impl Ui {
             self.say(text);
         }
         is_shown
+    }
+
+    /// Adds a clause to the status line, for news that must not replace what the line says.
+    pub(crate) fn say_in_addition(&mut self, clause: &str) {
+        let topic = self.status_topic();
+        let Some(mut line) = self.status.take() else { return self.say(clause) };
+        line.text.extend(["; ", clause]);
+        self.set_status(line, topic);
     }
 
     /// Why the task refused the last action, for its page to show. A message in the status line takes precedence, so

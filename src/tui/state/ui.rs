@@ -193,6 +193,8 @@ pub struct Ui {
     pub(crate) hand_in: Option<PendingHandIn>,
     /// The number of runs that were set aside to open another, and that the user can return to.
     pub earlier_runs: usize,
+    /// The number of runs that stayed open when the user returned from them.
+    pub(crate) left_runs: usize,
     pub walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
@@ -244,6 +246,7 @@ impl Default for Ui {
             saved_at: None,
             hand_in: None,
             earlier_runs: 0,
+            left_runs: 0,
             walk: None,
             filter: FeedFilter::Off,
             status: None,

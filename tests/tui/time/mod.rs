@@ -3,6 +3,7 @@
 mod branches;
 mod clock;
 mod idle_time;
+mod left_runs;
 mod motion;
 mod pace;
 mod pane;

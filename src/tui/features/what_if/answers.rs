@@ -222,12 +222,13 @@ fn play_answer(app: &mut App, text: &str, selected: Option<NodeId>) {
 
 /// Shows the answers about the moment on screen, or returns to them from the play of an answer.
 pub(super) fn show_for_moment(app: &mut App) {
+    let mut notices = Vec::new();
     if app.ui.log_panes.demonstrates_answer
         && let Some(index) =
             app.earlier_runs.iter().rposition(|run| run.ui.log_panes.answers.is_some())
     {
         app.earlier_runs[index..].rotate_left(1);
-        app.go_back_to_earlier_run();
+        notices = app.return_to_earlier_run(app.earlier_runs.len() - 1);
     }
     app.simulation.stop();
     lesson::pause_for_text(app);
@@ -248,6 +249,9 @@ pub(super) fn show_for_moment(app: &mut App) {
             }
             Err(reason) => app.ui.say(format!("there are no answers, because {reason}")),
         }
+    }
+    for notice in notices {
+        app.ui.say_in_addition(notice);
     }
 }
 

@@ -2,8 +2,8 @@
 
 use crate::session::Simulation;
 use crate::tui::features::lesson;
-use crate::tui::state::App;
 use crate::tui::state::log_panes::FaultEdit;
+use crate::tui::state::{App, Run};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::{KeyResult, View};
 
@@ -13,6 +13,8 @@ pub(super) fn refusal(view: &View<'_>) -> Option<&'static str> {
         None
     } else if !view.is_what_if() {
         Some("there is nothing to return to: m marks this moment, and I edits it")
+    } else if view.ui.earlier_runs > 0 {
+        Some("this run is no longer next to its original: L then u goes through the open runs")
     } else if view.ui.preferences.in_browser {
         Some("the original run is no longer open")
     } else {
@@ -37,7 +39,7 @@ pub(super) fn return_from_question(app: &mut App) -> KeyResult {
         app.simulation.forget_return_mark();
         return leave_edit(app);
     } else {
-        // The edit may be the demonstration itself, and one key too many must not discard it.
+        // The edit may be the demonstration itself, and one key too many must not leave it.
         let key = view.keymap.key_name(BindingId::Return);
         app.ui.say(format!("this is the marked moment: {key} again returns to before the edit"));
         app.ui.log_panes.has_warned_of_leaving_mark = true;
@@ -66,10 +68,13 @@ fn leave_edit(app: &mut App) -> KeyResult {
     let view = app.view();
     let panes = &app.ui.log_panes;
     let leaves_run = view.is_what_if() && panes.has_original_run && !view.has_return_mark();
-    match panes.last_fault_edit(app.simulation.history()) {
-        Some(edit) if !leaves_run => leave_fault_edit(app, edit)?,
+    let notices = match panes.last_fault_edit(app.simulation.history()) {
+        Some(edit) if !leaves_run => {
+            leave_fault_edit(app, edit)?;
+            vec!["B shows the edited branch"]
+        }
         _ => leave_edited_run(app),
-    }
+    };
     app.ui.log_panes.has_warned_of_leaving_mark = false;
     let view = app.view();
     let key = view.keymap.key_name(BindingId::Return);
@@ -85,6 +90,9 @@ fn leave_edit(app: &mut App) -> KeyResult {
         String::new()
     };
     app.ui.say(format!("back at the moment before the edit{more}"));
+    for notice in notices {
+        app.ui.say_in_addition(notice);
+    }
     Ok(())
 }
 
@@ -98,18 +106,19 @@ fn leave_fault_edit(app: &mut App, edit: FaultEdit) -> KeyResult {
 }
 
 /// After several edited runs in a row, returns to the last one that has a mark, or else to the run before the first.
-fn leave_edited_run(app: &mut App) {
-    while app.view().is_what_if()
-        && app.earlier_runs.len() > 1
-        && let Some(run) = app.earlier_runs.last()
-        && run.is_edit()
-        && run.simulation.history().return_mark().is_none()
-    {
-        app.earlier_runs.pop();
+/// The result says where the edited run is now.
+fn leave_edited_run(app: &mut App) -> Vec<&'static str> {
+    if app.earlier_runs.is_empty() {
+        return Vec::new();
     }
-    let last_editor = app.ui.log_panes.last_editor.take();
-    app.go_back_to_earlier_run();
+    let is_what_if = app.view().is_what_if();
+    let is_skipped =
+        |run: &Run| is_what_if && run.is_edit() && run.simulation.history().return_mark().is_none();
+    let index = app.earlier_runs.iter().rposition(|run| !is_skipped(run)).unwrap_or(0);
+    let last_editor = app.ui.log_panes.last_editor.clone();
+    let notices = app.return_to_earlier_run(index);
     if last_editor.is_some() {
         (app.ui.log_panes.last_editor, app.ui.log_panes.draft_moment) = (last_editor, None);
     }
+    notices
 }

@@ -100,9 +100,10 @@ pub fn run(
     (window.app, reason)
 }
 
-/// The runs that were set aside, and then the current one.
+/// The runs that were left or set aside, and then the current one.
 fn open_runs(app: &App) -> Vec<&Simulation> {
-    app.earlier_runs.iter().map(|run| &run.simulation).chain([&app.simulation]).collect()
+    let others = app.left_runs.iter().chain(&app.earlier_runs);
+    others.map(|run| &run.simulation).chain([&app.simulation]).collect()
 }
 
 fn event_loop(
