@@ -3,9 +3,9 @@
 use super::tree::PathRecord;
 use super::{History, Moment};
 use crate::raft::ids::Tick;
-use crate::sim::cluster::EventId;
-use crate::sim::play::Run;
+use crate::sim::cluster::{Action, EventId};
 use crate::sim::play::verbs::instruction_text;
+use crate::sim::play::{Instruction, Run};
 
 /// The number of records after the present moment that are searched for the user's actions.
 const LOOKAHEAD_RECORDS_MAX: usize = 100;
@@ -34,26 +34,31 @@ impl History {
 
     /// The statements that [`Self::undo`] would undo now; `None` at the start.
     pub(crate) fn undo_text(&self) -> Option<String> {
+        let texts: Vec<_> = self.instructions_to_undo()?.iter().map(instruction_text).collect();
+        Some(texts.join("; "))
+    }
+
+    /// The instructions that [`Self::undo`] would undo now, without those that the program inserted; `None` at the start.
+    pub(crate) fn instructions_to_undo(&self) -> Option<Vec<Instruction>> {
         let tree = self.tree();
         let here = self.here();
         let mut record = tree.before(here)?;
         if record.is_by_tick {
-            return Some("tick".to_owned());
+            return Some(vec![Instruction::act(Action::Tick(1))]);
         }
-        let mut texts = Vec::new();
+        let mut instructions = Vec::new();
         loop {
             // For an interrupted statement, `spell` returns only the part that ran.
             if !record.takes_over {
-                let instructions = self.spell(here.branch, &record).ok()?;
-                texts.extend(instructions.iter().rev().map(instruction_text));
+                instructions.extend(self.spell(here.branch, &record).ok()?.into_iter().rev());
             }
             match tree.before(Moment { steps: record.start, ..here }) {
                 Some(previous) if record.joined => record = previous,
                 _ => break,
             }
         }
-        texts.reverse();
-        Some(texts.join("; "))
+        instructions.reverse();
+        Some(instructions)
     }
 
     /// Whether the run was started over, so that [`Self::undo`] at the start returns to the earlier run.

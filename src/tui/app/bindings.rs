@@ -14,7 +14,9 @@ use crate::tui::screen::bars::footer::urgency;
 use crate::tui::state::{LoopRequest, StatusTopic};
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::Keymap;
-use crate::tui::view_model::keymap::conditions::{NO_MESSAGE, damaged, down, server_not_running};
+use crate::tui::view_model::keymap::conditions::{
+    NO_MESSAGE, damaged, down, server_not_running, server_to_restart,
+};
 use crate::tui::view_model::keymap::row::prelude::*;
 use std::sync::LazyLock;
 
@@ -175,16 +177,12 @@ pub static BINDINGS: &[KeyBinding] = &[
         damaged(view).or(refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
     })
     .footer(8),
-    row(
-        KeyGroup::Nodes,
-        &[char_key('r', |app| app.act_on_server(NodeAction::Restart))],
-        Always("start"),
-    )
-    .id(BindingId::Restart)
-    .help("restart the selected server from its disk")
-    .verb("restart s1")
-    .refusal(|view| refuse_if(view.selected().is_up(), "NODE is up: x crashes it"))
-    .footer(5),
+    row(KeyGroup::Nodes, &[char_key('r', fallible!(App::restart_server))], Always("start"))
+        .id(BindingId::Restart)
+        .help("restart the selected server from its disk, or the only one that is down")
+        .verb("restart s1")
+        .refusal(|view| server_to_restart(view).err())
+        .footer(5),
     row(
         KeyGroup::Nodes,
         &[char_key('P', App::pause_or_resume)],

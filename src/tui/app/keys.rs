@@ -9,7 +9,7 @@ use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
 use crate::tui::view_model::keymap::conditions::ONLY_OWN;
-use crate::tui::view_model::keymap::{self, BindingId, KeyKind, ResolvedKey};
+use crate::tui::view_model::keymap::{self, BindingId, KeyGroup, KeyKind, ResolvedKey};
 use crate::tui::view_model::{Flow, KeyPress, KeyRefusal, KeyResult};
 
 const ESC: Key = Key::plain(KeyCode::Esc);
@@ -61,7 +61,7 @@ impl App {
 
         // 4. The keymap decides, and the layers get a key that it does not know.
         match self.meaning_of(key) {
-            KeyMeaning::Run(resolved) => self.press_bound(resolved, press.is_held)?,
+            KeyMeaning::Run(resolved) => self.press_bound(resolved, press)?,
             KeyMeaning::ProposeMessage { row } => self.propose_message(row, key),
             KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason)?,
             KeyMeaning::Refuse(reason) => {
@@ -71,21 +71,7 @@ impl App {
                 self.offer(|layer, app| (layer.unbound_key)(app, key))?;
             }
         }
-        self.suggest_crash_key(press);
         Ok(())
-    }
-
-    /// People try `k` to kill a server. A user who moves with `j` and `k` needs no hint.
-    fn suggest_crash_key(&mut self, KeyPress { key, previous_key, .. }: KeyPress) {
-        let is_moving = previous_key
-            .is_some_and(|key| matches!(key.code, KeyCode::Char('h' | 'j' | 'k' | 'l')));
-        if key == Key::char('k')
-            && !is_moving
-            && self.ui.pane_in_use() == Pane::Logs
-            && self.ui.top_pane().is_none()
-        {
-            self.ui.say("k moves up; x crashes the selected server");
-        }
     }
 
     /// Translates Right and Left to the keys for a step forwards and back, unless the arrow has another use now.
@@ -130,8 +116,8 @@ impl App {
     }
 
     /// Runs an available key, unless it would skip or answer a question that has only just appeared.
-    fn press_bound(&mut self, (binding, handler): ResolvedKey, is_held: bool) -> KeyResult {
-        questions::check_not_too_soon(self, binding.kind, is_held)?;
+    fn press_bound(&mut self, (binding, handler): ResolvedKey, press: KeyPress) -> KeyResult {
+        questions::check_not_too_soon(self, binding.kind, press.is_held)?;
         self.ui.clear_status();
         self.ui.has_answered = false;
         // A "press again" warning applies only to the very next key.
@@ -143,6 +129,9 @@ impl App {
         let focused_before = self.ui.focused_pane();
         self.run_binding((binding, handler));
         self.report_hidden_effect(selected_before, focused_before);
+        if binding.group == KeyGroup::Moving {
+            self.suggest_intended_key(press, selected_before);
+        }
         Ok(())
     }
 

@@ -7,6 +7,7 @@
 
 pub(crate) mod bindings;
 pub(crate) mod frame;
+mod guessed_keys;
 pub(crate) mod handlers;
 mod keys;
 pub(crate) mod layers;

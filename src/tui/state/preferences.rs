@@ -46,7 +46,7 @@ pub struct Preferences {
     /// The history of the search prompt.
     pub searched: TypedLines,
     pub(crate) entered_logs: TypedLines,
-    client_commands: TypedLines,
+    pub(crate) client_commands: TypedLines,
     /// The folder that `~` stands for in a typed path.
     pub(crate) home: Option<String>,
     /// The name that was last typed for a hand-in.

@@ -176,12 +176,7 @@ fn an_action_that_was_undone_is_no_longer_reported() {
         guard.count();
         window.pass_ticks(1);
     }
-    window
-        .keys("space u")
-        .sees("undone: partition")
-        .keys("space")
-        .misses("Chaos cut")
-        .pass_ticks(1);
+    window.keys("space u").sees("Undid the split").keys("space").misses("Chaos cut").pass_ticks(1);
     window.misses("Chaos cut");
 }
 

@@ -2,6 +2,7 @@
 
 mod decoding;
 mod feedback;
+mod guesses;
 mod keyboards;
 mod keymap;
 mod mouse;

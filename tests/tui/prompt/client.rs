@@ -317,11 +317,12 @@ fn a_second_command_is_never_stored_as_part_of_a_value() {
 #[test]
 fn the_retry_that_the_prompt_suggests_is_applied_once() {
     let mut window = TestWindow::of(3);
-    window.line("elect s2; settle").keys("c").sees("for a retry, send x=5 c1:1 twice").keys("Esc");
+    window.line("elect s2; settle").keys("c").misses("retry").keys("y=1 Enter");
+    window.keys("c").sees("for a retry, send x=5 c1:1 twice").keys("Esc");
     for command in ["x=5 c1:1", "x=Other", "x=5 c1:1"] {
         window.type_at("c", command).keys("Enter").line("settle");
     }
-    assert!(window.view().nodes().all(|node| node.log().last_index().0 == 4));
+    assert!(window.view().nodes().all(|node| node.log().last_index().0 == 5));
     let leader = window.view().node(granary::ids::NodeId(2)).expect("it exists");
     assert_eq!(leader.store().get(b"x").map(|entry| entry.value.to_vec()), Some(b"Other".to_vec()));
 }

@@ -103,7 +103,7 @@ fn commands_of_other_programs_work_or_name_the_key() {
         .keys("C")
         .sees("Caps Lock")
         .keys("3 k")
-        .sees("x crashes");
+        .sees("To crash s3, press 3 and then x");
 }
 
 #[test]

@@ -91,7 +91,9 @@ fn a_command_that_an_alarm_ended_is_saved_as_far_as_it_got() {
 
 #[test]
 fn a_command_that_an_alarm_ended_is_undone_and_redone_as_far_as_it_got() {
-    for (line, undone) in [("tick 9", "undone: tick 3; step "), ("flush", "undone: deliver ")] {
+    for (line, undone) in
+        [("tick 9", "Went back from tick 4 to tick 0."), ("flush", "Undid `deliver ")]
+    {
         let start = after(5, SECOND_VOTE).view().trace_hash();
         let mut window = at_alarm(&format!(": {line} Enter"));
         let at_alarm = window.view().trace_hash();

@@ -126,7 +126,7 @@ fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
 fn a_tick_does_not_repeat_an_undone_action() {
     let mut window = TestWindow::of(5);
     window.keys("s s 4 x s u u");
-    assert_eq!(window.status_line(), "undone: crash s4");
+    assert_eq!(window.status_line(), "Undid the crash of s4.");
     window.misses("O without it").keys("s");
     assert_eq!(window.status_line(), "a new branch begins here: B shows the other one");
     window.sees("5 of 5 connected").keys("space space").pass_ticks(3);
@@ -140,13 +140,13 @@ fn a_tick_does_not_repeat_an_undone_action() {
 fn undo_says_what_it_undid() {
     let mut window = after(5, "elect s1; settle");
     window.keys("4 x s u");
-    assert_eq!(window.status_line(), "undone: tick");
+    assert_eq!(window.status_line(), "Undid 1 tick. Press u again to undo the crash of s4.");
     window.keys("u");
-    assert_eq!(window.status_line(), "undone: crash s4");
+    assert_eq!(window.status_line(), "Undid the crash of s4.");
     // Undo also reverts the settings of the detour, but names only the user's action.
     let mut window = TestWindow::shipped("lessons/first-election");
     window.keys("PgDn PgDn 4 x u");
-    assert_eq!(window.status_line(), "undone: crash s4");
+    assert_eq!(window.status_line(), "Undid the crash of s4.");
 }
 
 #[test]

@@ -2,12 +2,12 @@
 
 use crate::raft::node::event::EventKind;
 use crate::raft::transport::MessageNumber;
-use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{
     Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
     NodeSelector, Pick,
 };
 use crate::sim::cluster::event::{Fact, Outcome, Refusal};
+use crate::sim::cluster::{Action, NodeView};
 use crate::sim::explain::why::ahead::{is_event, wait_for};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
@@ -16,7 +16,8 @@ use crate::tui::features::lesson::{questions, tasks};
 use crate::tui::features::menu::draw::matching_holds;
 use crate::tui::features::what_if::editor;
 use crate::tui::state::App;
-use crate::tui::view_model::KeyResult;
+use crate::tui::view_model::keymap::conditions::server_to_restart;
+use crate::tui::view_model::{KeyRefusal, KeyResult};
 
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_INTERVAL_TICKS: u64 = 5;
@@ -49,6 +50,24 @@ impl App {
         // The user's next key is meant for the same server, even if the leader changes.
         self.ui.follows_leader = false;
         self.act(Action::Node(NodeSelector::These(vec![self.ui.selected]), action));
+    }
+
+    /// Restarts the selected server, or else the only one that is down. The selection stays where it is.
+    pub(crate) fn restart_server(&mut self) -> KeyResult {
+        let server = server_to_restart(&self.view())
+            .map_err(|reason| KeyRefusal::of_binding(reason, self.ui.selected))?;
+        if server == self.ui.selected {
+            self.act_on_server(NodeAction::Restart);
+            return Ok(());
+        }
+        let restart = Action::Node(NodeSelector::These(vec![server]), NodeAction::Restart);
+        self.start_with_report(restart, None)?;
+        self.work(STATEMENT_STEPS_MAX);
+        // A server with a damaged disk does not start.
+        if self.simulation.view().node(server).is_some_and(NodeView::is_up) {
+            self.ui.say_as_fallback(format!("restarted {server}, the only server that was down"));
+        }
+        Ok(())
     }
 
     pub fn pause_or_resume(&mut self) {

@@ -15,3 +15,4 @@ mod scenes;
 mod search;
 mod stepping;
 mod time;
+mod undo;

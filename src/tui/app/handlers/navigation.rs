@@ -4,8 +4,9 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::tui::state::{App, Pane, Ui};
-use crate::tui::toolkit::input::{self, Key, KeyCode};
+use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::scroll::{Extent, Motion};
+use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::{KeyResult, keymap, words};
 use std::cmp::Reverse;
 
@@ -56,17 +57,18 @@ impl App {
     /// Selects the message at this row of the Network pane, so that a second press of the key acts on it.
     pub(in crate::tui::app) fn propose_message(&mut self, row: usize, key: Key) {
         let Some(flight) = self.simulation.view().flights_by_arrival(0).nth(row) else { return };
-        let text = format!(
-            "{}: press {} again, or choose another (Up, Down)",
-            describe(flight),
-            input::name(key)
-        );
+        let message = describe(flight);
         // Pause, or the message would be gone before the next key.
         self.ui.pause_clock();
         self.ui.is_text_focused = false;
         self.ui.focus_pane(Pane::Network);
         self.move_cursor_to_row(Pane::Network, row);
-        self.ui.say(text);
+        let view = self.view();
+        let Some((binding, _)) = keymap::topmost_binding(key, &view) else { return };
+        let verb =
+            if binding.is(BindingId::DuplicateMessage) { "copy" } else { binding.label.at(&view) };
+        let key = input::name(key);
+        self.ui.say(format!("{message}: press {key} again to {verb} it; Up/Down picks another"));
     }
 
     /// Applies a motion, or says why nothing moved.
@@ -104,7 +106,9 @@ impl App {
             } else {
                 edge_message
             };
-            self.ui.say(format!("{reason}{}", self.capital_key_hint()));
+            // A user whose cursor is on an entry did mean to move it.
+            let advice = self.advice_for_capital_key().filter(|_| !self.ui.on_entry);
+            self.ui.say(advice.unwrap_or(reason));
         }
         // The cursor never rests on a heading: it goes one row further, or down again from a heading at the top.
         if self.is_on_heading() {
@@ -116,17 +120,6 @@ impl App {
                 self.ui.say(edge_message);
             }
         }
-    }
-
-    /// If `l` or `h` could not move the cursor, returns a hint about the capital letter that the user probably meant.
-    fn capital_key_hint(&self) -> &'static str {
-        let (capital, hint) = match self.last_key().map(|key| key.code) {
-            Some(KeyCode::Char('l')) => ('L', "; capital L lists the lessons"),
-            Some(KeyCode::Char('h')) => ('H', "; capital H heals the network"),
-            _ => return "",
-        };
-        let is_bound = keymap::meaning(Key::char(capital), &self.view()).is_some();
-        if is_bound { hint } else { "" }
     }
 
     /// Whether the cursor of an open list is on a heading, which has no action.

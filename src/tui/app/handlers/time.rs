@@ -1,4 +1,4 @@
-//! Time travel: back and forth by ticks, steps and actions, and to a mark or a tick.
+//! Time travel: back and forth by ticks and steps, and to a mark or a tick.
 
 use super::actions::NEW_BRANCH;
 use crate::raft::ids::Tick;
@@ -10,8 +10,8 @@ use crate::tui::features::{alarm, lesson};
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::toolkit::scroll::Motion;
+use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::{KeyResult, words};
 
 /// In the Why pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;
@@ -93,33 +93,6 @@ impl App {
             self.ui.say_as_fallback("you are between two pages of the lesson: n goes on");
         }
         Ok(())
-    }
-
-    /// Undoes the last action. At the start of a run or at the end of a play, returns to the earlier run instead.
-    pub(crate) fn undo_or_leave_play(&mut self) -> KeyResult {
-        if lesson::has_finished_play(self) {
-            self.go_back_to_earlier_run();
-            return Ok(());
-        }
-        let is_idle = !self.simulation.has_requested_work();
-        if is_idle && self.simulation.history().is_at_start() {
-            if self.simulation.history().was_started_over() {
-                self.ui.say("back in the run before it was started over");
-            } else if !self.earlier_runs.is_empty() {
-                self.go_back_to_earlier_run();
-                return Ok(());
-            }
-        }
-        let undone = self.simulation.history().undo_text().unwrap_or_default();
-        self.move_in_time(|simulation| simulation.undo().map(drop))?;
-        if is_idle && !undone.is_empty() {
-            self.ui.say_as_fallback(format!("undone: {}", words::escaped(&undone)));
-        }
-        Ok(())
-    }
-
-    pub(in crate::tui::app) fn redo(&mut self) -> KeyResult {
-        self.move_in_time(|simulation| simulation.redo().map(drop))
     }
 
     /// Returns to the live state of the server processes that the window follows.

@@ -8,6 +8,7 @@ use crate::sim::play::Statement;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::input::Key;
+use crate::tui::view_model::keymap::conditions::server_to_restart;
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 use draw::{Menu, MenuAction, MenuItem, MenuRow, menu};
 
@@ -53,13 +54,17 @@ fn run_by_key(app: &mut App, key: Key) -> bool {
     true
 }
 
-/// Gives a verb its argument: the next unused server if the verb accepts it, or else the selected one.
+/// Gives a verb its argument: the next unused server if the verb accepts it, or else the one that its key acts on.
 pub(crate) fn complete_with_server(app: &App, verb: &str) -> Option<Statement> {
     if !verb_named(verb).is_some_and(Verb::acts) {
         return None;
     }
     let view = app.view();
-    let servers = [NodeId::at_slot(view.cluster.node_count()), view.selected().id()];
+    let existing = match server_to_restart(&view) {
+        Ok(server) if verb == "restart" => server,
+        _ => view.selected().id(),
+    };
+    let servers = [NodeId::at_slot(view.cluster.node_count()), existing];
     servers
         .into_iter()
         .find_map(|server| app.simulation.parse(&format!("{verb} {server}")).ok()?.pop())

@@ -29,7 +29,7 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
     let cluster_size = app.simulation.view().node_count() as u64;
     let mut preview = Preview::default();
     if kind == LineKind::Client && (line.is_empty() || prompt.has_suggestion()) {
-        preview.advice = format!("type {}; for a retry, send x=5 c1:1 twice", client::FORMS);
+        preview.advice = advice_for_client(app);
     }
     if line.is_empty() && kind != LineKind::Groups {
         if matches!(kind, LineKind::Mark | LineKind::GoTo)
@@ -64,6 +64,14 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
         Err(refusal) => preview.advice = refusal,
     }
     preview
+}
+
+/// Mentions retries only to a user who has sent a command before, and only while a client waits for its answer.
+fn advice_for_client(app: &App) -> String {
+    let may_retry = !app.ui.preferences.client_commands.lines().is_empty()
+        && app.simulation.view().nodes().any(|node| node.waiting().next().is_some());
+    let retry = if may_retry { "; for a retry, send x=5 c1:1 twice" } else { "" };
+    format!("type {}{retry}", client::FORMS)
 }
 
 fn describe_plan(app: &App, plan: &Plan) -> String {

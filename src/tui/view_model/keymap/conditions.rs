@@ -2,6 +2,7 @@
 //!
 //! A refusal returns why the key is unavailable, or `None` if it is available. `NODE` stands for the selected server.
 
+use crate::raft::ids::NodeId;
 use crate::tui::view_model::View;
 
 pub(crate) const NO_MESSAGE: &str = "no message is in flight";
@@ -33,6 +34,19 @@ pub(crate) fn server_not_running(view: &View<'_>) -> Option<&'static str> {
 
 pub(crate) fn down(view: &View<'_>) -> Option<&'static str> {
     damaged(view).or(refuse_if(!view.selected().is_up(), "NODE is down: r starts it"))
+}
+
+/// The selected server if it is down, or else the only one that is. The error is the refusal of the key.
+pub(crate) fn server_to_restart(view: &View<'_>) -> Result<NodeId, &'static str> {
+    if !view.selected().is_up() {
+        return Ok(view.selected().id());
+    }
+    let mut down = view.cluster.nodes().filter(|node| !node.is_up() && view.sees(node.id()));
+    match (down.next(), down.next()) {
+        (None, _) => Err("NODE is up: x crashes it"),
+        (Some(only), None) => Ok(only.id()),
+        (Some(_), Some(_)) => Err("NODE is up: select a server that is down, and then press r"),
+    }
 }
 
 pub(crate) fn damaged(view: &View<'_>) -> Option<&'static str> {
