@@ -18,6 +18,25 @@ const GAP: u16 = 3;
 /// The columns between a request and its status.
 const STATUS_GAP: u16 = 2;
 
+/// How far the statuses are shortened.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Brevity {
+    Full,
+    /// `ok` does not say how long it took.
+    NoDuration,
+    /// Also, only the most important request gives a reason.
+    OneReason,
+    NoReason,
+}
+
+/// The requests that fit into the line.
+struct Fitted<'a> {
+    /// Each with its text, the width for that text, and its status.
+    shown: Vec<(&'a RequestRecord, String, u16, Span<'static>)>,
+    /// The pending requests that do not fit. They are counted at the end of the line.
+    undrawn_count: usize,
+}
+
 /// The requests to show, most important first: the one that changed last, then the one that has waited longest.
 pub(crate) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
     let requests = view.simulation.requests();
@@ -65,21 +84,45 @@ pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &m
     }
     let mut pen = Pen::on(buffer, area, 0, theme);
     pen.skip(1).text("client", theme.label()).skip(2);
-    // The pending requests that have not been drawn are counted at the end of the line.
     let unlisted = view.simulation.requests().iter().filter(|record| !listed.contains(&record.id));
     let pending = unlisted.filter(|record| record.outcome.is_none());
-    let mut undrawn_count = if view.shows().viewpoint.is_some() { 0 } else { pending.count() };
-    let mut free_width = pen.room();
+    let pending_count = if view.shows().viewpoint.is_some() { 0 } else { pending.count() };
+    let fit = |brevity| fit(view, &records, pending_count, brevity, pen.room());
+    let mut fitted = fit(Brevity::Full);
+    // Clients of different servers can fare differently, so showing both matters more than the details.
+    if fitted.shown.len() == 1 && records.get(1).is_some_and(|it| it.node != records[0].node) {
+        let mut briefer =
+            [Brevity::NoDuration, Brevity::OneReason, Brevity::NoReason].into_iter().map(fit);
+        fitted = briefer.find(|it| it.shown.len() > 1).unwrap_or(fitted);
+    }
+    let Fitted { mut shown, undrawn_count } = fitted;
+    shown.sort_by_key(|(record, ..)| record.id);
+    for (index, (record, request, width, status)) in shown.into_iter().enumerate() {
+        pen.skip(if index == 0 { 0 } else { GAP }).cut(&request, width, theme.text());
+        pen.text(&server_suffix(record), theme.label());
+        pen.skip(STATUS_GAP).text(&status.content, status.style);
+    }
+    let counter = counter(undrawn_count);
+    if columns(&counter) <= pen.room() {
+        pen.text(&counter, theme.label());
+    }
+}
+
+fn fit<'a>(
+    view: &View<'_>,
+    records: &[&'a RequestRecord],
+    pending_count: usize,
+    brevity: Brevity,
+    width: u16,
+) -> Fitted<'a> {
+    let mut undrawn_count = pending_count;
+    let mut free_width = width;
     let mut shown = Vec::new();
-    for record in records {
+    for &record in records {
         let request = words::request_in_brief(&record.what);
         let server = server_suffix(record);
         let is_pending = record.outcome.is_none();
-        let status = if is_pending && !view.shows().explanations {
-            Span::styled("waits", theme.loud().bold())
-        } else {
-            words::request_status(view, record)
-        };
+        let status = status(view, record, brevity, shown.is_empty());
         let undrawn_after =
             if is_pending { undrawn_count.saturating_sub(1) } else { undrawn_count };
         let gap = if shown.is_empty() { 0 } else { GAP };
@@ -94,15 +137,26 @@ pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &m
         shown.push((record, request, width, status));
         undrawn_count = undrawn_after;
     }
-    shown.sort_by_key(|(record, ..)| record.id);
-    for (index, (record, request, width, status)) in shown.into_iter().enumerate() {
-        pen.skip(if index == 0 { 0 } else { GAP }).cut(&request, width, theme.text());
-        pen.text(&server_suffix(record), theme.label());
-        pen.skip(STATUS_GAP).text(&status.content, status.style);
+    Fitted { shown, undrawn_count }
+}
+
+fn status(
+    view: &View<'_>,
+    record: &RequestRecord,
+    brevity: Brevity,
+    is_first: bool,
+) -> Span<'static> {
+    if record.outcome.is_none() && !view.shows().explanations {
+        return Span::styled("waits", view.theme.loud().bold());
     }
-    let counter = counter(undrawn_count);
-    if columns(&counter) <= pen.room() {
-        pen.text(&counter, theme.label());
+    let status = words::request_status(view, record);
+    let omits_reason = brevity >= if is_first { Brevity::NoReason } else { Brevity::OneReason };
+    match (&record.outcome, status.content.split_once(':')) {
+        (Some((Outcome::Ok, _)), _) if brevity >= Brevity::NoDuration => {
+            Span::styled("ok", status.style)
+        }
+        (None, Some((state, _))) if omits_reason => Span::styled(state.to_owned(), status.style),
+        _ => status,
     }
 }
 
