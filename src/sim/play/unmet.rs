@@ -214,8 +214,8 @@ fn describe_field(node: NodeView<'_>, test: &FieldTest) -> String {
             format!("{}: {id}'s log is {actual}", describe_log_difference(log, expected))
         }
         (Field::Kv, ..) => format!("{id}'s store is {actual}{suffix}"),
-        (Field::Key(key), FieldValue::Text(None), _) => format!("{id}'s store has no {key}"),
-        (Field::Key(key), ..) => format!("{key} is {actual} in {id}'s store{suffix}"),
+        (Field::Key(key), FieldValue::Text(None), _) => format!("{id}'s store has no key `{key}`"),
+        (Field::Key(key), ..) => format!("the key `{key}` is {actual} in {id}'s store{suffix}"),
         (Field::Match(peer), ..) => format!("{id}'s matchIndex for {peer} is {actual}{suffix}"),
         (Field::Next(peer), ..) => format!("{id}'s nextIndex for {peer} is {actual}{suffix}"),
         (field, ..) => format!("{id}'s {field} is {actual}{suffix}"),

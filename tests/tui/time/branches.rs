@@ -63,7 +63,9 @@ fn a_comparison_names_values_and_can_be_paged_to_its_end() {
         }
         window.keys("c");
     }
-    for words in ["s1: leader here, down there", "x=2 here, x=1 there", "no z here, z=3 there"] {
+    for words in
+        ["s1: leader here, down there", "x=2 here, x=1 there", "no key `z` here, z=3 there"]
+    {
         assert!(read.contains(words), "no `{words}` in {read}");
     }
     assert!(!window.reading_column().contains("more line"), "{read}");
@@ -107,7 +109,7 @@ fn a_comparison_uses_the_announced_tick_and_starts_with_the_network() {
     window.line("tick 16").keys("p 12|345 Enter c x=9 Enter").line("tick 24");
     window.keys("u u u c x=9 Enter s s s B").sees("c compares both at tick 19.");
     let pages = comparison(&mut window);
-    let first = "at tick 19 network: no link cut here, split 12│345 there s2: store has x=9 here, no x there";
+    let first = "at tick 19 network: no link cut here, split 12│345 there s2: store has x=9 here, no key `x` there";
     assert!(pages[0].contains(first), "{pages:#?}");
     // No page ends within a sentence.
     for page in &pages[..pages.len() - 1] {

@@ -168,7 +168,7 @@ fn commit_text(commit_index: Index) -> String {
     if commit_index == Index::ZERO { "none".to_owned() } else { format!("up to #{commit_index}") }
 }
 
-/// How two stores differ, one text per key: `store has x=2 here, x=1 there`, `store has no y here, y=3 there`.
+/// How two stores differ, one text per key: `store has x=2 here, x=1 there`.
 fn store_differences(here: &Store, there: &Store) -> Vec<String> {
     let mut differing_keys = BTreeSet::new();
     for (key, _) in here.iter().chain(there.iter()) {
@@ -189,12 +189,12 @@ fn store_differences(here: &Store, there: &Store) -> Vec<String> {
     texts
 }
 
-/// `x=2`, or `no x`.
+/// `x=2`, or that the store lacks the key. The quotes keep a key such as `room` from being read as a word.
 fn key_text(store: &Store, key: &[u8]) -> String {
     let name = words::clipped(key, TEXT_CHARS_MAX);
     match store.get(key) {
         Some(entry) => format!("{name}={}", words::clipped(&entry.value, TEXT_CHARS_MAX)),
-        None => format!("no {name}"),
+        None => format!("no key `{name}`"),
     }
 }
 
