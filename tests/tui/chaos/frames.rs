@@ -64,25 +64,18 @@ fn has_no_fragment(window: &TestWindow, frame: &Frame, commands: &BTreeSet<Strin
     })
 }
 
-fn shows_newest_entry(window: &TestWindow, frame: &Frame) -> bool {
-    let last = window.view().nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
-    window.view().nodes().all(|node| {
-        node.log().entry(last).is_none_or(|entry| frame.log_of(node).contains(&command(entry)))
-    })
+/// Whether some log shows the command with the highest index.
+fn shows_newest_write(window: &TestWindow, frame: &Frame) -> bool {
+    let writes = window
+        .view()
+        .nodes()
+        .filter_map(|node| Some((node, node.log().iter().filter(is_write).last()?)));
+    let newest = writes.max_by_key(|(_, entry)| entry.index);
+    newest.is_none_or(|(node, entry)| frame.log_of(node).contains(&command(entry)))
 }
 
-/// Whether all terms are shown and leave no room for this many of the longest commands. Terms take precedence then.
-fn is_full_of_terms(window: &TestWindow, frame: &Frame, command_count: usize) -> bool {
-    let longest =
-        window.view().nodes().max_by_key(|node| node.log().last_index()).expect("a server");
-    let highest_term = window.view().nodes().map(|node| node.log().last().term).max();
-    let cell_width = 2 + highest_term.unwrap_or_default().to_string().len();
-    let terms_width = cell_width * longest.log().iter().count();
-    let log = frame.log_of(longest);
-    let (_, start) = frame.corner("Logs").unwrap_or_default();
-    let pane_width =
-        if window.size.0 < 120 { log.chars().count() } else { usize::from(window.size.0) - start };
-    !log.contains('…') && terms_width + command_count * "day=tuesday".len() > pane_width
+fn is_write(entry: &Entry<'_>) -> bool {
+    command(*entry) != "no-op"
 }
 
 /// Returns `None` if there is no conflict.
@@ -95,7 +88,10 @@ fn shows_first_conflict(window: &TestWindow, frame: &Frame) -> Option<bool> {
         ))
     });
     let (node, entry) = conflicts.min_by_key(|(_, entry)| entry.index)?;
-    Some(frame.log_of(node).split('!').nth(1).is_some_and(|cell| cell.contains(&command(entry))))
+    let log = frame.log_of(node);
+    let first_write = node.log().iter_from(entry.index).find(is_write);
+    let marked = log.split_once('!').map(|(_, marked)| marked);
+    Some(marked.is_some_and(|it| first_write.is_none_or(|write| it.contains(&command(write)))))
 }
 
 /// The rows that can hold the caption of Logs: its title, and those down to the next pane's title.
@@ -221,15 +217,14 @@ fn check_runs(servers: u64) {
                 ("three titles", is_small || !corners.0.contains(&None)),
                 ("fixed edges", is_small || *first_corners.get_or_insert(corners) == corners),
                 ("no fragments", has_no_fragment(&window, &frame, &commands)),
-                // A small window has room for only one command, and the conflict comes first.
+                // A narrow window has room for at most two commands, and the conflict comes first.
                 (
-                    "newest entry",
-                    shows_newest_entry(&window, &frame)
-                        || (is_small && has_conflict)
-                        || yields_to_deletion
-                        || is_full_of_terms(&window, &frame, 1 + usize::from(has_conflict)),
+                    "newest write",
+                    shows_newest_write(&window, &frame)
+                        || (width <= 80 && has_conflict)
+                        || yields_to_deletion,
                 ),
-                ("first conflict", conflict != Some(false) || is_full_of_terms(&window, &frame, 1)),
+                ("first conflict", conflict != Some(false)),
                 ("hidden command", makes_up_for_hidden_command(&window, &frame)),
                 // In a small window, the cards of nine servers overlap.
                 ("groups", (is_small && servers == 9) || shows_groups(&mut window, &frame)),

@@ -1,5 +1,6 @@
 //! Where panes go, and how text, numbers and signs are drawn in all of them.
 
+mod borders;
 mod no_repetition;
 mod numbers;
 mod panes;

@@ -189,9 +189,11 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
         let mut lines = shown.lines().skip(1);
         let (heading, labels) =
             (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
+        // Figure 7 has no commands, and needs the room for its notes.
+        let store_count = usize::from(name != "figure-7");
         assert!(
             ["Servers", "Logs"].iter().all(|title| heading.contains(title))
-                && shown.replace('┬', "─").matches("─ Store").count() == 1
+                && shown.replace('┬', "─").matches("─ Store").count() == store_count
                 && labels.contains("role")
                 && labels.contains("term"),
             "{name}:\n{shown}"

@@ -13,6 +13,8 @@ const VALUES: [&str; 7] = ["7", "Bob", "oslo", "apple", "banana", "Wednesday", "
 const VIEWS: [(&str, bool); 3] = [("", false), ("V", false), ("V", true)];
 /// The width of an entry without its command.
 const TERM_WIDTH: usize = 3;
+/// The width of three ellipses: before, between and after the entries.
+const ELLIPSES_WIDTH: usize = 5;
 
 /// A split cluster. The first server leads the minority, and the last one is in the majority.
 struct Conflict {
@@ -72,17 +74,48 @@ impl Conflict {
 
     /// Whether each index shows its commands. All logs must agree on that, and every command must be whole.
     fn expanded(&mut self) -> Vec<bool> {
-        let mut expanded = BTreeMap::new();
-        for (row, log) in self.rows().iter().zip(&self.logs) {
-            assert_eq!(row.len(), log.len(), "an index is hidden:\n{}", self.window.shown());
-            for (position, (cell, command)) in row.iter().zip(log).enumerate() {
-                let is_expanded = cell.text.starts_with(command);
-                let is_aligned = *expanded.entry(position).or_insert(is_expanded) == is_expanded;
-                let is_whole = is_expanded || cell.text.is_empty();
-                assert!(is_aligned && is_whole, "{command}:\n{}", self.window.shown());
+        let shown = self.window.shown();
+        let labels = self.window.row("role");
+        let rows = self.rows();
+        let mut expanded = vec![false; self.logs[0].len().max(self.logs[1].len())];
+        for cell in rows.iter().flatten().filter(|cell| !cell.text.is_empty()) {
+            let label: String =
+                labels.chars().skip(cell.x + 2).take_while(char::is_ascii_digit).collect();
+            let position = label.parse::<usize>().expect(&shown) - 1;
+            expanded[position] = true;
+            for (row, log) in rows.iter().zip(&self.logs) {
+                let text = row.iter().find(|other| other.x == cell.x).map(|other| &other.text);
+                assert_eq!(text, log.get(position), "\n{shown}");
             }
         }
-        expanded.into_values().collect()
+        expanded
+    }
+
+    /// The positions of the first command on each side, and of the newest one.
+    fn key_positions(&self) -> Vec<usize> {
+        let first = *self.positions.start();
+        let newest = self.logs[1].iter().rposition(|it| it != "no-op").filter(|it| *it > first);
+        let mut positions = match newest {
+            Some(newest) => vec![first, first + 1, newest],
+            None => vec![first, *self.positions.end()],
+        };
+        positions.dedup();
+        positions
+    }
+
+    /// The width that the commands at these positions add.
+    fn width_of(&self, positions: &[usize]) -> usize {
+        let width = |position: &usize| {
+            self.logs.iter().filter_map(|log| log.get(*position)).map(String::len).max()
+        };
+        positions.iter().filter_map(width).sum()
+    }
+
+    fn pane_width(&mut self) -> usize {
+        let [line, _] = row_lines(&mut self.window, 1);
+        let start = line.iter().position(|it| "…▏!".contains(*it)).expect("it has entries");
+        let store = self.window.row("role").chars().skip(start).position(|it| it == '│');
+        store.unwrap_or(usize::from(self.window.size.0) - start)
     }
 }
 
@@ -122,38 +155,51 @@ fn seeds() -> std::ops::Range<u64> {
 }
 
 #[test]
-fn every_index_is_shown_and_the_conflict_gets_its_commands_first() {
+fn every_index_is_shown_only_if_the_key_commands_fit_too() {
     for seed in seeds() {
         let mut conflict = Conflict::random(seed, 0);
         let expanded = conflict.expanded();
         let shown = conflict.window.shown();
-        // A no-op at the end waits for the writes before it.
-        let newest = Some(conflict.logs[1].len() - 1).filter(|it| conflict.logs[1][*it] != "no-op");
-        let mut order = conflict.positions.clone().chain(newest);
-        let Some(missing) = order.find(|position| !expanded[*position]) else { continue };
-        let earlier = *conflict.positions.start()..missing.min(conflict.positions.end() + 1);
-        let is_in_order = (0..expanded.len()).all(|it| expanded[it] == earlier.contains(&it));
+        let room = conflict.pane_width();
+        let mut order = conflict.key_positions();
+        let key_count = order.len();
+        let terms_width = TERM_WIDTH * expanded.len();
+        let is_whole = conflict.rows().iter().any(|row| row.len() == expanded.len());
+        // The presenter view also folds for the other commands of the conflict.
+        if terms_width + conflict.width_of(&order) <= room && !conflict.window.app.ui.presents {
+            assert!(is_whole, "seed {seed}:\n{shown}");
+        }
+        order
+            .extend(conflict.positions.clone().filter(|it| !conflict.key_positions().contains(it)));
+        let Some(missing) = order.iter().position(|it| !expanded[*it]) else { continue };
+        let is_in_order =
+            (0..expanded.len()).all(|it| expanded[it] == order[..missing].contains(&it));
         assert!(is_in_order, "seed {seed}:\n{shown}");
 
-        // Even without any padding or notes, the missing command does not fit.
-        let width = |position| {
-            let commands = conflict.logs.iter().filter_map(|log| log.get(position));
-            commands.map(String::len).max().unwrap_or(0)
-        };
-        let needed =
-            TERM_WIDTH * expanded.len() + earlier.chain([missing]).map(width).sum::<usize>();
-        let start = conflict.rows()[0][0].x;
-        let store = conflict.window.row("role").chars().skip(start).position(|it| it == '│');
-        let room = store.unwrap_or(usize::from(conflict.window.size.0) - start);
-        assert!(needed > room, "seed {seed}:\n{shown}");
+        // Even without any padding or notes, the missing command does not fit. Key commands need only their own terms,
+        // the last agreed entry, and the ellipses.
+        let folded_width = TERM_WIDTH * (missing + 2) + ELLIPSES_WIDTH;
+        let frame_width =
+            if missing < key_count { folded_width.min(terms_width) } else { terms_width };
+        assert!(
+            frame_width + conflict.width_of(&order[..=missing]) > room,
+            "seed {seed}:\n{shown}"
+        );
         assert!(shown.contains("z shows") || conflict.window.app.ui.presents, "{shown}");
     }
 }
 
 #[test]
-fn a_long_log_folds_only_its_agreed_beginning() {
+fn a_long_log_folds_only_its_agreed_beginning_if_that_is_enough() {
+    let mut checked_count = 0;
     for seed in seeds().step_by(4) {
         let mut conflict = Conflict::random(seed, 60);
+        let length = conflict.logs[0].len().max(conflict.logs[1].len());
+        let terms_width = TERM_WIDTH * (length + 1 - conflict.positions.start());
+        if 1 + terms_width + conflict.width_of(&conflict.key_positions()) > conflict.pane_width() {
+            continue;
+        }
+        checked_count += 1;
         let [stale, new] = conflict.rows();
         let shown = conflict.window.shown();
         let [line, _] = row_lines(&mut conflict.window, 1);
@@ -162,6 +208,7 @@ fn a_long_log_folds_only_its_agreed_beginning() {
         let hidden = conflict.logs[0].len() - stale.len();
         assert_eq!(conflict.logs[1].len() - new.len(), hidden, "{shown}");
     }
+    assert!(checked_count >= 5, "only {checked_count} conflicts fit");
 }
 
 #[test]
@@ -173,6 +220,11 @@ fn nothing_moves_during_a_repair() {
         // A conflicting command that is hidden gets room while a message is about it.
         let mut conflict_cells = stale_cells.iter().rev().take(conflict.positions.clone().count());
         let hides_command = conflict_cells.any(|cell| cell.text.is_empty());
+        // An entry that had to give way to the key commands is shown while a message compares it.
+        let hides_entry = [1, conflict.window.view().node_count()].into_iter().any(|server| {
+            let [line, _] = row_lines(&mut conflict.window, server);
+            line[before[0].x..].contains(&'…')
+        });
         conflict.window.keep_overview();
         let mut window = conflict.window;
         if seed % 2 == 0 {
@@ -186,10 +238,12 @@ fn nothing_moves_during_a_repair() {
         let line_count = if is_tall { 2 } else { 1 };
         window.keys("H 1").press_until("e", |window| {
             let lines = row_lines(window, server);
-            let may_move = hides_command
-                && ["success false", ", but s", " deletes", " deleted"]
-                    .iter()
-                    .any(|it| window.shown().contains(it));
+            let shown = window.shown();
+            let says = |texts: &[&str]| texts.iter().any(|it| shown.contains(it));
+            let is_repairing = says(&["success false", ", but s", " deletes", " deleted"]);
+            let is_comparing = says(&["prevLogIndex", "must check", " has term ", " has no #"]);
+            let may_move =
+                (hides_command && is_repairing) || (hides_entry && (is_repairing || is_comparing));
             for (old, new) in first_lines.iter().zip(&lines).take(line_count) {
                 // The mark of a check replaces the edge and the check mark, and a note may follow the log.
                 let end = old.iter().rposition(|letter| *letter != ' ').unwrap_or(0);
@@ -214,7 +268,7 @@ fn nothing_moves_during_a_repair() {
         // The line below the table has no server beside it, so it names one.
         let mut rows = shown.lines().filter(|line| !line.trim_start().starts_with("s1 deleted"));
         assert!(shown.contains("deleted") && !rows.any(is_in_servers), "{shown}");
-        still_count += usize::from(!hides_command);
+        still_count += usize::from(!hides_command && !hides_entry);
     }
     assert!(still_count * 4 >= seeds().count(), "only {still_count} runs had to stay still");
 }
@@ -244,7 +298,8 @@ fn six_entries_with_ordinary_words_are_readable() {
     let mut window = TestWindow::of(5);
     window
         .keys(OWN_CONFLICT)
-        .sees("▏1✓▏1✓ !1 city=paris !1 !1")
+        .sees("…▏1✓ !1 city=paris!1 fruit=apple!1")
+        .sees("2✓city=london")
         .sees("! conflict")
         .sees("z shows all");
     let mut window = window.sized(120, 30);
@@ -258,12 +313,6 @@ fn a_candidates_high_term_does_not_widen_the_entries() {
     let mut window = after(3, "elect s1; settle; submit city=oslo; settle; isolate s3");
     let before = cells(&mut window, 1);
     assert_eq!(cells(window.line("repeat 12: elect s3"), 1), before);
-}
-
-#[test]
-fn the_store_of_figure_7_is_readable() {
-    let mut window = TestWindow::shipped("figure-7");
-    assert!(window.row("s1").ends_with("│ empty"), "{}", window.shown());
 }
 
 #[test]

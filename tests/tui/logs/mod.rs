@@ -6,6 +6,7 @@ mod deletions;
 mod editor_text;
 mod entries;
 mod guided_repair;
+mod key_commands;
 mod layout_rules;
 mod long_logs;
 mod moments;

@@ -134,7 +134,7 @@ fn the_presenter_view_gives_the_room_of_the_store_to_commands_that_need_it() {
 
 #[test]
 fn a_command_is_followed_by_a_gap_if_there_is_room() {
-    conflict(5, 1, WORDS).sees("!1 cake=lemon !1");
+    conflict(5, 1, WORDS).sized(84, 24).sees("!1 cake=lemon !1");
     conflict(5, 1, WORDS).sized(120, 30).sees("!1 cake=lemon !1 pie=apple !1 jam=plum");
     let mut words = WORDS;
     words[0] = "cake=lemoncurd";

@@ -68,8 +68,7 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
         window.line("deliver s7->s1 append-reply").keys("Esc");
     }
     window.line("settle").misses("»").misses("prevLogIndex");
-    // The notes on the deletions cover the stores until the next action.
-    assert_stores_show(window.line("tick 20; set loss 1"), &["10 keys"; 7]);
+    window.keys("K").sees("10 keys");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use ratatui::style::{Color, Style};
 fn a_stale_and_a_current_leader_are_told_apart_at_every_size() {
     let mut window = after(5, TWO_LEADERS);
     let sizes = [
-        ((60, 20), "▏1✓ !1 x=6  !1 y=7", "▏1✓ ▏2✓no-op▏2✓x=8▏2"),
+        ((60, 20), "▏1✓ !1 x=6   !1 y=7", "▏1✓ ▏2✓no-op ▏2✓x=8 ▏2 y=9"),
         ((80, 24), "▏1✓y=1 !1 x=6  !1 y=7", "▏1✓y=1 ▏2✓no-op▏2✓x=8▏2 y=9"),
         ((120, 40), "▏1✓x=5 ▏1✓y=1 !1 x=6", "▏1✓y=1 ▏2✓no-op ▏2✓x=8 ▏2 y=9"),
     ];

@@ -57,8 +57,13 @@ fn the_first_conflict_and_the_newest_entry_are_readable_in_logs_that_scroll() {
             window.size = size;
             let [stale, leader] = ["s1", "s2"].map(|name| window.row(name).replace(' ', ""));
             assert!(stale.contains("!1city=rome"), "{}", window.shown());
-            assert!(leader.contains(&format!("▏2✓day=friday{count}")), "{}", window.shown());
-            window.misses("✓!");
+            assert!(leader.contains("▏2✓city=oslo"), "{}", window.shown());
+            // A narrow pane has no room for a third command, which is then in the client line.
+            let newest = format!("day=friday{count}");
+            assert!(size.0 == 80 || leader.contains(&newest), "{}", window.shown());
+            window.sees(&newest);
+            let is_full = window.row("s2").contains(&format!("{newest}│"));
+            assert!(is_full || !window.shown().contains("✓!"), "{}", window.shown());
         }
     }
 }
@@ -248,7 +253,7 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
     window.line("tick 20").sees("#22 next_review=2027-01-15");
     let mut window = window.sized(66, 20);
     window.sees("!1 city=Johannesburg").sees("s2's #22 is next_review=2027-01-15");
-    window.sized(60, 20).sees("s1's #2 is city=Johannesburg");
+    window.sized(60, 20).sees("!1 city=Johannesburg");
 }
 
 #[test]
@@ -297,6 +302,7 @@ fn a_small_window_keeps_the_warning_and_the_walls_when_no_group_has_a_majority()
 }
 
 #[test]
-fn the_caption_has_the_first_conflicting_command_if_the_terms_leave_no_room_for_it() {
-    diverged(5).line("submit s2 a=1 b=2 c=3; settle").sees("─ Logs ─ s1's #7 is city=rome");
+fn the_caption_has_the_first_conflicting_command_if_the_pane_is_too_narrow_for_it() {
+    let line = "elect s1; settle; submit a=1; settle; isolate s1; submit s1 city=Frankfurt_am_Main";
+    after(3, line).sized(60, 20).line("elect s2; settle").sees("s1's #3 is city=Frankfurt_am_Main");
 }

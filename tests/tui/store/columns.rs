@@ -124,9 +124,9 @@ fn a_differing_value_gets_space_before_other_keys() {
 #[test]
 fn the_strip_names_a_missing_key_and_counts_the_others() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit name=alice; settle");
-    ends(window.line("submit city=oslo; tick 2"), "s2", "│◂no city");
+    ends(window.line("submit city=oslo; tick 2"), "s2", "│city: not set");
     ends(window.line("settle; submit del city; tick 2"), "s2", "│◂city=oslo");
-    ends(&mut window, "s1", "│ no city");
+    ends(&mut window, "s1", "│city: not set");
     ends(window.line("submit pet=cat temperature=20; settle"), "role", "+2 keys");
     ends(&mut window, "s3", "│ temperat…=20");
 }
@@ -169,5 +169,23 @@ fn the_strip_says_that_hidden_keys_differ() {
     ] {
         let line = format!("{SPLIT}; submit s3 {write}; submit s3 name=alice; settle");
         ends(&mut after(5, (80, 24), &line), "role", heading);
+    }
+}
+
+#[test]
+fn a_missing_key_does_not_read_as_prose() {
+    for (width, writes, row) in [
+        (80, "room=12", "│room: not set"),
+        (100, "room=12", "│◂a=1 room: not set"),
+        (80, "way=out", "│◂way: not set"),
+        (80, "quorum=3", "│◂not set"),
+        (80, "b=2", "│◂a=1 b: unset"),
+        (100, "leader=me vote=3", "│◂leader, vote: not set"),
+    ] {
+        let mut window = after(3, (width, 24), "elect s1; settle; submit a=1; settle; isolate s3");
+        ends(window.line(&format!("submit {writes}; settle")), "s3", row);
+        let last_word =
+            window.position_of(if row.ends_with("unset") { "unset" } else { "not set" });
+        assert!(window.frame()[last_word].modifier.contains(ratatui::style::Modifier::UNDERLINED));
     }
 }

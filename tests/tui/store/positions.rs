@@ -234,23 +234,26 @@ impl<'a> Reader<'a> {
                 .iter()
                 .find(|row| text(&row[1..3]) == format!("s{server}"))
                 .expect(&self.screen);
-            assert_eq!(
-                row[edge + 1] != " ",
-                *store != self.stores[reference.unwrap()],
-                "\n{}",
-                self.screen
-            );
-            let line = text(&row[edge + 2..]);
+            let mut line = text(&row[edge + 1..]);
+            // The words for a missing key can take the column of the mark, and then only the underline is left.
+            let is_full =
+                line.ends_with(": not set") && row[edge + 1].starts_with(char::is_alphanumeric);
+            if is_full {
+                assert_eq!(row[row.len() - 1], "t", "\n{}", self.screen);
+            } else {
+                let differs = *store != self.stores[reference.unwrap()];
+                assert_eq!(row[edge + 1] != " ", differs, "\n{}", self.screen);
+                line = text(&row[edge + 2..]);
+            }
             assert_eq!(line == "empty", store.is_empty(), "\n{}", self.screen);
             let mut read = |name: &str, value: &str| {
                 shown_keys.insert(self.key_with(name, &[(server, value.replace('_', " "))]));
             };
-            if line.contains('=') || line.starts_with("no ") {
-                let line =
-                    line.replace("New ", "New_").replace(" or ", " no ").replace("no ", "no_");
+            if line.contains('=') || line.contains(": ") {
+                let mut line = line.replace("New ", "New_").replace(", ", "=not_set ");
+                line = line.replace(": not set", "=not_set").replace(": unset", "=not_set");
                 for word in line.split_whitespace().filter(|word| !["·", "."].contains(word)) {
-                    let (name, value) =
-                        word.split_once('=').unwrap_or_else(|| (&word[3..], "not set"));
+                    let (name, value) = word.split_once('=').expect(&self.screen);
                     read(name, value);
                 }
             } else if !store.is_empty() && !has_pairs {

@@ -1,15 +1,17 @@
 //! Chooses which indexes of the logs are visible, and which of those are expanded to show their commands.
 //!
-//! 1. If the terms of all entries fit, every index is shown. Otherwise the agreed beginning is hidden first, and a
-//!    conflict has no hole while its terms fit.
-//! 2. Conflicting entries get their commands first, from the first one onwards. The newest entry is next.
+//! 1. The [`KeyCommands`] come first, with the last agreed entry. Every index is shown if the terms of all entries fit
+//!    beside them. Otherwise the agreed beginning is folded first. A play with its own pages has no key commands.
+//! 2. Conflicting entries get their commands next, from the first one onwards, and then the newest entries. In free
+//!    play, no-ops are last.
 //! 3. Nothing moves during a repair, because a repair does not change the [`Outline`].
-//! 4. A wider pane shows at least as much, because commands are added in a fixed order until one does not fit. Rule 1
-//!    takes precedence: at the width where a long log first fits whole, its terms replace commands.
+//! 4. A wider pane shows at least as much, because commands are added in a fixed order until one does not fit. The
+//!    exception is the width at which the terms of a long log first fit: they replace all but the key commands.
 //!
 //! The entries that a message compares, deletes or sends come before these rules. This is pure geometry. The work
 //! depends on the pane's width, and never on the length of the logs.
 
+use super::key_commands::KeyCommands;
 use crate::raft::ids::Index;
 use crate::tui::toolkit::pen::cells;
 use std::collections::BTreeMap;
@@ -17,6 +19,8 @@ use std::ops::RangeInclusive;
 
 /// The width of the ellipsis between two visible indexes. At either end of the logs, its width is 1.
 const GAP_WIDTH: u16 = 2;
+/// A conflicting command of up to this width is shown even if that leaves no room for the last agreed entry.
+const SHORT_COMMAND_WIDTH: u16 = 12;
 
 /// How an entry is drawn.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,8 +54,6 @@ pub(super) struct Grid {
     pub(super) gaps: Vec<(Index, u16)>,
     /// Whether an index or a command is left out.
     pub(super) is_abridged: bool,
-    /// There is a conflict, and its commands do not all fit together with the newest one.
-    pub(super) hides_main_command: bool,
 }
 
 impl Grid {
@@ -115,11 +117,14 @@ pub(super) struct Outline {
     pub(super) newest: Index,
     /// From the first conflicting entry to the last one.
     pub(super) conflict: Option<RangeInclusive<Index>>,
+    pub(super) key_commands: KeyCommands,
+    /// Whether the agreed beginning is also folded for all other commands from the conflict on.
+    pub(super) folds_for_conflict: bool,
     /// If set, only writes from this index on are expanded, so that the store's room goes to the conflict.
     pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,
-    /// Whether clients' commands get room before no-ops do, as they should during a conflict.
+    /// Whether clients' commands get room before no-ops do.
     pub(super) favours_writes: bool,
     /// The entries that the frame's message compares, deletes or sends, most important first.
     pub(super) prioritized: Vec<Index>,
@@ -153,16 +158,23 @@ impl Outline {
             shown: BTreeMap::new(),
         };
         self.show_requested(&mut builder);
+        let mut may_expand = self.show_key_commands(&mut builder);
+        if may_expand && self.folds_for_conflict {
+            self.show_conflict(&mut builder);
+        }
         let is_whole = builder.show_all_terms(&(Index::FIRST..=self.last));
         if !is_whole {
             self.show_main_terms(&mut builder);
+            // Logs whose terms would fit are folded no further than the key commands need.
+            may_expand &=
+                self.key_commands.is_empty() || cells(self.last.0) > widths.pane / widths.compact;
         }
         let mut main = builder.visible_in(self.conflict.as_slice());
         main.extend([self.newest, self.last]);
         if self.favours_writes {
             main.retain(|index| (widths.has_write)(*index));
         }
-        let has_main_commands = builder.show_in_order(main, Form::Expanded);
+        let has_main_commands = may_expand && builder.show_in_order(main, Form::Expanded);
         if !is_whole {
             self.fill_scrolling_logs(has_main_commands, &mut builder);
         } else if has_main_commands {
@@ -178,7 +190,6 @@ impl Outline {
         let hides_command =
             |it: &Column| it.form == Form::Compact && (widths.command)(it.index) > 0;
         grid.is_abridged = !grid.gaps.is_empty() || grid.columns.iter().any(hides_command);
-        grid.hides_main_command = self.conflict.is_some() && !has_main_commands;
         grid
     }
 
@@ -205,7 +216,31 @@ impl Outline {
         builder.show_in_order(mentioned.filter(|index| (widths.has_write)(*index)), Form::Expanded);
     }
 
-    /// Shows the terms that take precedence over every command in logs that scroll.
+    /// Shows the key commands, and the terms that put them in context. Returns whether all of the commands fit.
+    fn show_key_commands(&self, builder: &mut GridBuilder<'_>) -> bool {
+        let KeyCommands { conflicting, newest } = &self.key_commands;
+        if let Some(conflict) = self.conflict.as_ref().filter(|_| !conflicting.is_empty()) {
+            let widths = builder.widths;
+            let is_short = |index: &Index| (widths.command)(*index) <= SHORT_COMMAND_WIDTH;
+            builder.show_in_order(conflicting.iter().copied().take_while(is_short), Form::Expanded);
+            builder.show_in_order([*conflict.start(), conflict.start().prev()], Form::Compact);
+            if !builder.show_in_order(conflicting.iter().copied(), Form::Expanded) {
+                return false;
+            }
+        }
+        newest.is_none_or(|index| builder.show(index, Form::Expanded))
+    }
+
+    /// Shows the terms from the conflict on, and then their commands.
+    fn show_conflict(&self, builder: &mut GridBuilder<'_>) {
+        let Some(conflict) = &self.conflict else { return };
+        self.show_main_terms(builder);
+        let mut writes = builder.visible_in(&[*conflict.start()..=self.last]);
+        writes.retain(|index| (builder.widths.has_write)(*index));
+        builder.show_in_order(writes, Form::Expanded);
+    }
+
+    /// Shows the terms that take precedence over all but the key commands in logs that scroll.
     fn show_main_terms(&self, builder: &mut GridBuilder<'_>) {
         if let Some(conflict) = &self.conflict {
             let first = *conflict.start();
@@ -226,7 +261,12 @@ impl Outline {
         if may_expand {
             // Keep some room for the terms of earlier entries.
             builder.width_max = width_max * 3 / 4;
-            builder.show_in_order(self.remaining(), Form::Expanded);
+            for index in self.remaining() {
+                let is_wanted = self.key_commands.is_empty() || (builder.widths.has_write)(index);
+                if !builder.show(index, if is_wanted { Form::Expanded } else { Form::Compact }) {
+                    break;
+                }
+            }
         }
         builder.width_max = width_max;
         builder.show_in_order(self.remaining(), Form::Compact);

@@ -258,18 +258,10 @@ impl LogNotes {
         beside.map(Note::full_width).chain(tags).fold(usual, u16::max)
     }
 
-    pub(super) fn place(
-        &mut self,
-        view: &View<'_>,
-        style: &TableStyle,
-        grid: &Grid,
-        table_width: u16,
-    ) {
+    pub(super) fn place(&mut self, view: &View<'_>, style: &TableStyle, grid: &Grid) {
         let width = style.logs_width();
-        let width_max =
-            if style.is_crowded { table_width.saturating_sub(style.logs_x) } else { width };
         let logs_end = grid.end_of(view.last_index());
-        let mut tagged = self.place_braces(view, grid, width_max);
+        let mut tagged = self.place_braces(view, grid, width);
         let mut replies_and_tags =
             self.wanted.iter().filter(|note| note.kind != NoteKind::Deletion);
         let all_fit =
@@ -289,9 +281,7 @@ impl LogNotes {
             let is_line_free = style.lines > 1 && self.end_of_braces(note.server).is_none();
             let below =
                 if prefers_below && is_line_free { note.below(view, grid, width) } else { None };
-            if let Some(placed) =
-                below.or_else(|| self.place_beside(view, note, grid, style, width_max))
-            {
+            if let Some(placed) = below.or_else(|| self.place_beside(view, note, grid, style)) {
                 self.placed.insert(note.server, placed);
                 if note.kind == NoteKind::Tag {
                     tagged.insert(note.server);
@@ -335,14 +325,12 @@ impl LogNotes {
     }
 
     /// Aligns a note with the end of the longest log. If it does not fit there, moves it left towards its server's log.
-    /// If it still does not fit into the pane, it may extend to `width_max`.
     fn place_beside(
         &self,
         view: &View<'_>,
         note: &Note,
         grid: &Grid,
         style: &TableStyle,
-        width_max: u16,
     ) -> Option<PlacedNote> {
         let needed = match note.kind {
             NoteKind::Deletion => note.full_width(),
@@ -360,7 +348,6 @@ impl LogNotes {
             // Further right, it would seem to be about the entries of the longer logs there.
             x = row_end;
         }
-        let width = x.saturating_add(needed).clamp(width, width_max);
         // A verdict may touch a compact entry if it has no room otherwise.
         let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
         if ends_compact && width.saturating_sub(x) == columns("no") {
@@ -390,11 +377,6 @@ impl LogNotes {
     pub(super) fn deletion_mentions(&self, server: NodeId, words: &str) -> bool {
         self.deletions()
             .any(|(note, text)| note.server == server && text.is_some_and(|it| it.contains(words)))
-    }
-
-    /// Whether a server's note reaches beyond a Logs pane of this width.
-    pub(super) fn overflows(&self, server: NodeId, width: u16) -> bool {
-        self.placed.get(&server).is_some_and(|note| note.x + columns(&note.text) > width)
     }
 
     /// Whether to highlight a server's name, because the play's text refers to the server and no tag shows that.

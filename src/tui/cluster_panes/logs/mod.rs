@@ -12,6 +12,7 @@ pub(crate) mod entry_cell;
 mod entry_text;
 pub(crate) mod given;
 mod grid;
+mod key_commands;
 mod log_heading;
 mod log_notes;
 mod outline;

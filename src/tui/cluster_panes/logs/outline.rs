@@ -6,6 +6,7 @@ use super::entries::distinct_entries_at;
 use super::entry_cell::CellShape;
 use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Form, Grid, Outline, Widths};
+use super::key_commands::{KeyCommands, conflict_start, first_on_each_side};
 use super::repair;
 use super::snapshot_box::SNAPSHOT_LABEL_WIDTH;
 use super::style::{TableKind, TableStyle};
@@ -14,7 +15,6 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::{MEMBERS, serial_of};
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::first_difference;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::scroll::Extent;
@@ -41,14 +41,17 @@ fn newest<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
 /// From the first conflicting entry to the last one.
 pub(super) fn conflict(view: &View<'_>) -> Option<RangeInclusive<Index>> {
     let newest = newest(view);
-    let sees_all = view.shows().viewpoint.is_none();
-    let conflicting = view.seen_nodes().filter(|_| sees_all).filter_map(|node| {
-        let starts = [first_difference(node.log(), newest?.log()), view.facts.first_conflict(node)];
-        Some((starts.into_iter().flatten().min()?, node.log().last_index()))
-    });
+    let conflicting = view
+        .seen_nodes()
+        .filter_map(|node| Some((conflict_start(view, node, newest?)?, node.log().last_index())));
     let replaced = view.deletions().filter(|it| !it.is_loss()).map(|it| (it.first.index, it.last));
     let (first, last) = conflicting.chain(replaced).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
     Some(first..=last)
+}
+
+/// Whether commands conflict, or did so until a repair that no write has followed yet.
+pub(super) fn has_conflicting_commands(view: &View<'_>) -> bool {
+    newest(view).is_some_and(|newest| !first_on_each_side(view, newest).is_empty())
 }
 
 /// Whether the grid omits or shortens a command of the conflict, or of the entries that replace it.
@@ -71,17 +74,29 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     log_ends.extend(view.deletions().map(|deletion| deletion.last));
     log_ends.sort_unstable();
     let conflict = conflict(view);
+    let newest = newest(view);
+    let cursor = cursor(view, style);
+    let is_free_play = !view.shows().steady_layout;
+    // A play's pages and the cursor choose their own entries.
+    let key_commands = match newest.filter(|_| is_free_play && cursor.is_none()) {
+        Some(newest) => KeyCommands::of(view, newest, conflict.is_some()),
+        None => KeyCommands::default(),
+    };
     let outline = Outline {
-        favours_writes: conflict.is_some() && !view.shows().steady_layout,
+        favours_writes: is_free_play && (conflict.is_some() || !key_commands.is_empty()),
+        // The presenter view would otherwise give up its store for these commands.
+        folds_for_conflict: style.kind == TableKind::Presenter
+            && !key_commands.conflicting.is_empty(),
+        key_commands,
         prioritized: Vec::new(),
         last: log_ends.last().copied().unwrap_or_default(),
-        newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
+        newest: newest.map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
         only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
         conflict,
         mentioned: mentioned(view),
         marked: Vec::new(),
         log_ends,
-        cursor: cursor(view, style),
+        cursor,
     };
     match repair::pair(view).filter(|_| style.kind == TableKind::Repair) {
         Some(pair) => repair::outline(view, pair, outline),
@@ -89,18 +104,19 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     }
 }
 
-/// While the frame is about a message that repairs a conflict: the compared entry, and then the conflict. A
-/// play's pages choose their own entries.
-fn prioritized(view: &View<'_>, conflict: Option<&RangeInclusive<Index>>) -> Vec<Index> {
+/// While the frame is about a message that repairs a conflict: the compared entry, the first command on each side, and
+/// then the rest of the conflict. A play's pages choose their own entries.
+fn prioritized(view: &View<'_>, outline: &Outline) -> Vec<Index> {
     let is_about_repair =
         !view.shows().steady_layout && view.follower_repaired_by_subject().is_some();
     let (Some(conflict), Some(comparison)) =
-        (conflict.filter(|_| is_about_repair), view.comparison())
+        (outline.conflict.as_ref().filter(|_| is_about_repair), view.comparison())
     else {
         return Vec::new();
     };
     let compared = Some(comparison.index).filter(|index| conflict.contains(index));
-    compared.into_iter().chain(first_indexes(conflict)).collect()
+    let first_commands = outline.key_commands.conflicting.iter().copied();
+    compared.into_iter().chain(first_commands).chain(first_indexes(conflict)).collect()
 }
 
 /// As many indexes of a range as can get their commands on any screen.
@@ -168,7 +184,7 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
     let mut grid = outline.grid(&widths);
     // The columns move only if that reveals the first hidden command that the message is about.
     if outline.prioritized.is_empty() {
-        let prioritized = prioritized(view, outline.conflict.as_ref());
+        let prioritized = prioritized(view, &outline);
         let is_expanded =
             |grid: &Grid, index| grid.column(index).is_some_and(|it| it.form == Form::Expanded);
         if let Some(&hidden) =

@@ -9,11 +9,12 @@ use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::store::values::{
     KeyValues, NOT_SET, VALUE_WIDTH_MIN, hidden_keys, value_style,
 };
-use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::store_keys::{Keys, is_filler, recent_keys, reference_server};
 use crate::tui::view_model::{View, shorten, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use ratatui::text::Span;
 
 struct KeyColumn<'a> {
     name: String,
@@ -25,6 +26,16 @@ struct KeyColumn<'a> {
 impl<'a> KeyColumn<'a> {
     fn pair(name: String, values: KeyValues<'a>) -> Self {
         Self { width: columns(&name) + 1 + values.width(), name, is_name_in_heading: false, values }
+    }
+
+    /// The columns that this one lacks to say in words that a server does not have its key.
+    fn width_for_absence(&self, view: &View<'_>) -> u16 {
+        let mut stores = view.seen_nodes().filter(|node| node.store().iter().len() > 0);
+        if stores.all(|node| self.values.text_of(node.id()).is_some()) {
+            return 0;
+        }
+        let [_, shortest] = absence_wordings(&self.name);
+        columns(&shortest).saturating_sub(self.width)
     }
 
     /// The only column of a strip that is too narrow for the whole pair.
@@ -41,6 +52,11 @@ impl<'a> KeyColumn<'a> {
         }
         Self { name: cut(key, heading_max, view.theme), is_name_in_heading: true, values, width }
     }
+}
+
+/// Says that keys are not set, longest wording first. The colon keeps a key such as `room` from being read as a word.
+fn absence_wordings(names: &str) -> [String; 2] {
+    [format!("{names}: {NOT_SET}"), format!("{names}: unset")]
 }
 
 pub(super) struct StoreStrip<'a> {
@@ -78,6 +94,15 @@ impl<'a> StoreStrip<'a> {
             .iter()
             .filter(|key| !recent_differing.contains(key) && !is_filler(view, key));
         for key in recent_differing.iter().chain(other_differing).chain(&agreed) {
+            // The words for a missing key get room before the keys on which all servers agree. A play's strip has just
+            // the width of its keys, so it keeps them all.
+            if agreed.first() == Some(key) && !view.shows().steady_layout {
+                for column in &mut strip.columns {
+                    let added_width = column.width_for_absence(view).min(free);
+                    column.width += added_width;
+                    free -= added_width;
+                }
+            }
             let name = shorten::end(key, width, view.theme);
             let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
             if column.width > free {
@@ -175,8 +200,15 @@ impl<'a> StoreStrip<'a> {
         self.reference.is_some_and(|reference| node.applied_index() < reference.applied_index())
     }
 
-    pub(super) fn draw_row(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
+    pub(super) fn draw_row(
+        &self,
+        view: &View<'a>,
+        node: NodeView<'a>,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
         let theme = view.theme;
+        let pen = &mut Pen::on(buffer, area, 0, theme);
         let key_count = node.store().iter().len();
         // A row without values shows a word, or a sign if the word does not fit.
         let (word, sign, style) = match key_count {
@@ -187,6 +219,12 @@ impl<'a> StoreStrip<'a> {
         let has_values = node.is_up() && key_count > 0 && !self.columns.is_empty();
         let word_fits = STRIP_WIDTH_MIN + columns(&word) <= pen.room();
         pen.skip(1);
+        let absence = if has_values { self.absence(view, node, pen.room()) } else { None };
+        if let Some(absence) = absence.as_ref().filter(|it| cells(it.width()) == pen.room()) {
+            // The text needs the column of the mark. Its underline still shows that it differs.
+            pen.text(&absence.content, absence.style);
+            return;
+        }
         if self.differing.contains(node.id()) {
             // Use `≠` only on its own: `≠x=5` would read as "x is not 5".
             let mark =
@@ -196,24 +234,35 @@ impl<'a> StoreStrip<'a> {
             pen.symbol(sign, style);
         }
         pen.go_to(STRIP_WIDTH_MIN);
-        if has_values {
+        if let Some(absence) = absence {
+            pen.text(&absence.content, absence.style);
+        } else if has_values {
             self.draw_values(view, node, pen);
         } else if word_fits {
             pen.text(&word, style);
         }
     }
 
-    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
-        let style = |column: &KeyColumn<'_>| value_style(view, node, column.values.key);
-        // A row of dots would look like an empty store.
-        if self.columns.iter().all(|column| column.values.text_of(node.id()).is_none()) {
-            let names: Vec<_> = self.columns.iter().map(|column| column.name.as_str()).collect();
-            let first = &self.columns[0];
-            let named = (!first.is_name_in_heading).then(|| format!("no {}", names.join(" or ")));
-            let wordings = named.into_iter().chain([NOT_SET, "unset", "n/a"].map(str::to_owned));
-            pen.text(&words::first_that_fits(wordings, pen.room()), style(first));
-            return;
+    /// The text for a server that has none of the keys shown, because a row of dots would look like an empty store.
+    /// `width` includes the column of the mark, which only the full wording may use.
+    fn absence(&self, view: &View<'a>, node: NodeView<'a>, width: u16) -> Option<Span<'static>> {
+        if self.columns.iter().any(|column| column.values.text_of(node.id()).is_some()) {
+            return None;
         }
+        let first = self.columns.first()?;
+        let names: Vec<_> = self.columns.iter().map(|column| column.name.as_str()).collect();
+        let [full, short] = absence_wordings(&names.join(", "));
+        let text = if !first.is_name_in_heading && columns(&full) <= width {
+            full
+        } else {
+            let named = Some(short).filter(|_| !first.is_name_in_heading);
+            let unnamed = [NOT_SET, "unset", "n/a"].map(str::to_owned);
+            words::first_that_fits(named.into_iter().chain(unnamed), width.saturating_sub(1))
+        };
+        Some(Span::styled(text, value_style(view, node, first.values.key)))
+    }
+
+    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
         for (position, column) in (1..).zip(&self.columns) {
             let KeyColumn { name, values, width, .. } = column;
             let width_max = if position == self.columns.len() { pen.room() } else { *width };
@@ -221,12 +270,12 @@ impl<'a> StoreStrip<'a> {
                 Some(value) if column.is_name_in_heading => value.to_owned(),
                 Some(value) => format!("{name}={value}"),
                 None => words::first_that_fits(
-                    [format!("no {name}"), view.theme.signs.free.to_string()],
+                    absence_wordings(name).into_iter().chain([view.theme.signs.free.to_string()]),
                     width_max,
                 ),
             };
             let next_x = pen.column() + width + 1;
-            pen.text(&text, style(column)).go_to(next_x);
+            pen.text(&text, value_style(view, node, values.key)).go_to(next_x);
         }
     }
 }

@@ -1,10 +1,12 @@
 //! Decides which columns the server table has in each view, and where its three panes begin.
 //!
-//! The boundaries depend only on the window's size and the open play, so they do not move during a run.
+//! The boundaries depend only on the window's size and the open play, so they do not move during a run. The
+//! exception is a store that a play hides, which returns when the user sends a request.
 
 use super::entry_cell::CellShape;
 use super::log_notes::NOTE_WIDTH;
 use super::servers::ServerColumns;
+use crate::raft::log::Payload;
 use crate::tui::state::layout::WIDTH_FOR_STORE_TABLE;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::view_model::View;
@@ -23,6 +25,8 @@ pub(super) const STRIP_WIDTH_FOR_TITLE: u16 = 8;
 /// The widths that a play's entries are assumed to have: `▏1✓`, and `▏1✓x=5`.
 const TERM_ENTRY_WIDTH: u16 = 3;
 const WRITE_ENTRY_WIDTH: u16 = 6;
+/// The most entries of a preset log that are searched for a command. A longer log keeps the store.
+const PRESET_ENTRIES_MAX: u64 = 64;
 
 /// The view in which the table is drawn.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -45,7 +49,7 @@ pub(super) struct TableStyle {
     pub(super) lines: u16,
     pub(super) shape: CellShape,
     /// True in a play that is only about terms and fills the pane, such as Figure 7. Notes then take the room of the
-    /// no-ops, and may cover their server's store.
+    /// no-ops, and that of the store while it has nothing to show.
     pub(super) is_crowded: bool,
     /// The logs have taken the room of the store, for the commands of a conflict.
     pub(super) replaces_store: bool,
@@ -111,8 +115,13 @@ impl TableStyle {
         } else {
             view.ui.last_frame.has_store_pane()
         };
-        let strip_width =
-            if has_store_pane { 0 } else { spare_width.clamp(strip_width_min, usual_strip_width) };
+        let is_crowded = !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE;
+        let hides_store = is_crowded && !may_show_presets && !has_commands(view);
+        let strip_width = if has_store_pane || hides_store {
+            0
+        } else {
+            spare_width.clamp(strip_width_min, usual_strip_width)
+        };
         let lines = (area.height.saturating_sub(1) / cells(view.server_rows()))
             .clamp(1, view.ui.last_frame.size_class().lines_per_server_max());
         let last_terms = view.seen_nodes().map(|node| node.log().last().term);
@@ -126,7 +135,7 @@ impl TableStyle {
             store_x: width.saturating_sub(strip_width),
             lines,
             shape: CellShape::new(highest_term, is_padded).for_lines(lines),
-            is_crowded: !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE,
+            is_crowded,
             replaces_store: false,
         }
     }
@@ -148,4 +157,17 @@ impl TableStyle {
     pub(super) fn logs_width(&self) -> u16 {
         self.store_x.saturating_sub(self.logs_x)
     }
+}
+
+/// Whether the play or the user may have given any command, other than the placeholders of preset entries.
+fn has_commands(view: &View<'_>) -> bool {
+    if view.ui.log_space().has_requests || view.cluster.last_request().0 > 0 {
+        return true;
+    }
+    let setup = view.simulation.setup();
+    setup.presets.iter().any(|preset| {
+        let mut writes = preset.log.iter().filter(|entry| entry.payload != Payload::Noop);
+        preset.log.last_index().0 > PRESET_ENTRIES_MAX
+            || writes.any(|entry| !setup.has_placeholder_command(entry))
+    })
 }

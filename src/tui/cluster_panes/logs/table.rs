@@ -52,11 +52,10 @@ impl<'a> Table<'a> {
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
         let table = Self::with_style(view, TableStyle::new(view, kind, area), area);
         let may_drop_store = kind == TableKind::Presenter && !view.shows().steady_layout;
-        let is_tight = || {
-            table.grid.hides_main_command
-                || outline::abridges_conflict(view, &table.grid, &table.style)
-        };
-        if may_drop_store && is_tight() {
+        if may_drop_store
+            && outline::abridges_conflict(view, &table.grid, &table.style)
+            && outline::has_conflicting_commands(view)
+        {
             let style = TableStyle { store_x: area.width, replaces_store: true, ..table.style };
             return Self::with_style(view, style, area);
         }
@@ -100,7 +99,7 @@ impl<'a> Table<'a> {
         } else if style.shape.height == 1 {
             insert_gaps(&mut grid, &style, conflict, reserved_width, preferred_width);
         }
-        notes.place(view, &style, &grid, area.width);
+        notes.place(view, &style, &grid);
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
         let first_slot = (view.selected().id().slot() + 1).saturating_sub(row_count);
@@ -180,11 +179,8 @@ impl<'a> Table<'a> {
             }
 
             let Some(node) = row.server else { continue };
-            let mut pen = Pen::on(buffer, store, 0, theme);
-            if self.notes.overflows(node.id(), logs.width) {
-                pen.clear_ahead(store.width);
-            } else if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
-                strip.draw_row(view, node, &mut pen);
+            if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
+                strip.draw_row(view, node, store, buffer);
             }
             self.draw_server(view, node, row_area, buffer);
         }
@@ -193,7 +189,7 @@ impl<'a> Table<'a> {
     /// Draws a server's state, and its snapshot, consistency check, notes and deleted entries.
     fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, area: Rect, buffer: &mut Buffer) {
         let theme = view.theme;
-        let [servers, logs, store] = self.split(area);
+        let [servers, logs, _] = self.split(area);
         let name_end = 1 + columns(&node.id().to_string());
         self.style.servers.draw(view, node, Pen::on(buffer, servers, 0, theme).go_to(name_end));
         if let Some(viewpoint) = view.shows().viewpoint.filter(|_| !view.sees(node.id())) {
@@ -202,7 +198,7 @@ impl<'a> Table<'a> {
             return;
         }
         entries::draw_snapshot_and_check(view, node, &self.grid, self.style.shape, logs, buffer);
-        self.notes.draw(view, node.id(), self.style.shape.height, logs.union(store), buffer);
+        self.notes.draw(view, node.id(), self.style.shape.height, logs, buffer);
         if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
             let mut pen = Pen::on(buffer, servers, 1, theme);
             let disk_status = view.facts.left_behind(node);

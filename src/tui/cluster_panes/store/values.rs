@@ -17,7 +17,7 @@ const HIGHLIGHT_EVENTS: usize = 32;
 pub(crate) const VALUE_WIDTH_MIN: u16 = 4;
 pub(crate) const NOT_SET: &str = "not set";
 /// The texts that are shown in place of a missing value. A real value that equals one of them is quoted.
-const PLACEHOLDERS: [&str; 5] = [NOT_SET, "down", "empty", "·", "."];
+const PLACEHOLDERS: [&str; 7] = [NOT_SET, "unset", "n/a", "down", "empty", "·", "."];
 
 pub(crate) struct KeyValues<'a> {
     pub(crate) key: &'a [u8],

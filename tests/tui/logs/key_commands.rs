@@ -1,0 +1,138 @@
+//! In free play, the logs show the newest write at every length, or the first command on each side of a conflict.
+
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+
+const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (200, 50)];
+
+/// A command of `width` characters, at least 4, that differs from those with other numbers below 100.
+fn command(key: char, number: usize, width: usize) -> String {
+    format!("{}={number:02}", key.to_string().repeat(width - 3))
+}
+
+fn with_leader(servers: usize, has_no_ops: bool) -> TestWindow {
+    let no_ops = if has_no_ops { "on" } else { "off" };
+    after(servers as u64, &format!("set election off; set noop {no_ops}; elect s1; settle"))
+}
+
+/// The entries of a server's log as they are drawn, without the store.
+fn log_of(screen: &str, server: usize) -> String {
+    let is_row = |line: &&str| line.chars().skip(1).take(3).eq(format!("s{server} ").chars());
+    let mut lines = screen.lines().skip(2).skip_while(|line| !is_row(line));
+    let row = [lines.next(), lines.next().filter(|line| line.starts_with("   "))];
+    let entries = |line: &str| {
+        let from_first = line.chars().skip_while(|it| !"…▏!".contains(*it));
+        from_first.take_while(|it| *it != '│').collect::<String>()
+    };
+    row.into_iter().flatten().map(entries).collect()
+}
+
+/// The screen at every size, in the usual view and on the projector.
+fn screens(window: &mut TestWindow) -> Vec<String> {
+    let mut screens = Vec::new();
+    for _ in 0..2 {
+        for size in SIZES {
+            window.size = size;
+            screens.push(window.keep_overview().shown());
+        }
+        window.keys("V");
+    }
+    screens
+}
+
+#[test]
+fn the_newest_write_is_readable_at_every_length() {
+    for (servers, width, has_no_ops) in [(5, 12, true), (3, 4, false), (9, 9, true)] {
+        let mut window = with_leader(servers, has_no_ops);
+        for number in 1..=60 {
+            let write = command('k', number, width);
+            window.line(&format!("submit {write}; settle"));
+            // A no-op follows some writes, and the terms reach two digits.
+            if number % 5 == 0 {
+                window.line(&format!("elect s{}; settle", 1 + number % 2));
+            }
+            for screen in screens(&mut window) {
+                let log = log_of(&screen, 1);
+                assert!(log.contains(&write), "{write}:\n{screen}");
+                let has_all = (1..number).all(|it| log.contains(&command('k', it, width)));
+                assert!(has_all || !log.contains("no-op"), "a no-op comes last:\n{screen}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_first_command_on_each_side_of_a_conflict_is_readable_at_every_length() {
+    // The writes on each side, and the elections that the majority holds before it writes.
+    let shapes = [(1, 1, 1), (3, 3, 1), (1, 9, 1), (12, 2, 1), (1, 1, 2), (4, 3, 3)];
+    for agreed in 0..=60 {
+        for variant in (agreed..).take(short_or_long(2, 30)) {
+            let (stale_count, new_count, elections) = shapes[variant % shapes.len()];
+            let servers = 3 + variant % 7;
+            let width = [12, 4, 12, 8, 11][variant % 5];
+            let mut window = with_leader(servers, variant % 11 > 2);
+            let write = |window: &mut TestWindow, server, key, count| {
+                for number in 0..count {
+                    window.line(&format!("submit s{server} {}", command(key, number, width)));
+                }
+                window.line("settle");
+            };
+            write(&mut window, 1, 'a', agreed);
+            write(window.line("isolate s1"), 1, 'o', stale_count);
+            for earlier in (0..elections).rev() {
+                window.line(&format!("elect s{}; settle", 2 + earlier % 2));
+            }
+            write(&mut window, 2, 'n', new_count);
+            for screen in screens(&mut window) {
+                let stale_log = log_of(&screen, 1);
+                assert!(stale_log.contains(&command('o', 0, width)), "\n{screen}");
+                assert!(log_of(&screen, 2).contains(&command('n', 0, width)), "\n{screen}");
+                // Two ellipses and two of the longest commands leave no room for the last agreed entry.
+                let is_full = elections == 3 && width == 12;
+                assert!(agreed == 0 || is_full || stale_log.contains("1✓"), "\n{screen}");
+            }
+            write(window.line("heal; tick 6"), 2, 'z', 1);
+            for screen in screens(&mut window) {
+                assert!(log_of(&screen, 2).contains(&command('z', 0, width)), "\n{screen}");
+            }
+        }
+    }
+}
+
+#[test]
+fn no_more_is_folded_than_the_newest_write_needs() {
+    let mut window = with_leader(5, true);
+    window.line("repeat 8: submit room=10$i").line("settle").misses("hidden").sees("✓room=108");
+    window.line("submit room=109; settle").sees("1 hidden").sees("✓room=109");
+}
+
+#[test]
+fn the_newest_write_is_readable_on_either_side_of_a_conflict() {
+    let mut window = with_leader(5, true).sized(120, 30);
+    window.line("isolate s1; elect s2; settle");
+    for number in 0..30 {
+        let server = if number % 3 == 0 { 1 } else { 2 };
+        let write = command('k', number, 12);
+        let screen = window.line(&format!("submit s{server} {write}; settle")).shown();
+        assert!(log_of(&screen, server).contains(&write), "{write}:\n{screen}");
+    }
+}
+
+#[test]
+fn the_projector_shows_both_values_and_both_clients_of_a_partition() {
+    for agreed in [1, 3, 7, 10, 40] {
+        let mut window = with_leader(5, true);
+        window.line(&format!("repeat {agreed}: submit exam=sunday")).line("settle; split 12|345");
+        window.line("submit s1 exam=tuesday; elect s3; settle; submit s3 exam=someday");
+        window.keys("V").keep_overview();
+        for _ in 0..6 {
+            window.sees("exam=tuesday at s1  stuck").sees("exam=someday at s3").keys("s");
+        }
+        window.sees("stuck: no majority").sees("at s3  ok").misses("waiting");
+        window.sees("!1 exam=tuesday").sees("2✓exam=someday");
+        window.sees("│◂exam=sunday").sees("│ exam=someday");
+        window.line("heal; tick 6").sees("deleted").sees("│ exam=someday");
+        window.line("submit exam=never; settle").sees("2✓exam=never").sees("│ exam=never");
+    }
+}
