@@ -4,10 +4,8 @@
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
-use crate::session::Simulation;
-use crate::session::why::lost_writes::Deletion;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
+use crate::sim::explain::why::{Answer, Reason};
 use crate::sim::play::names::node_word;
 use crate::tui::state::{Mode, Subject};
 use crate::tui::view_model::keymap::{BindingId, KeyBinding};
@@ -15,41 +13,6 @@ use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{View, words};
 
 const ACTION_CHARS_MAX: usize = 40;
-
-impl Subject {
-    /// The answers for the current moment.
-    pub fn answers(&self, simulation: &Simulation) -> Vec<Answer> {
-        match self {
-            Self::About(node) => answers_about(simulation, *node),
-            Self::Question(question) => vec![simulation.why(*question)],
-            // The line was parsed when it was entered, so no error is expected.
-            Self::WhatIf(line) => simulation.what_if_line(line).unwrap_or_default(),
-            Self::Past(answer) => vec![answer.clone()],
-        }
-    }
-}
-
-/// Why a server does not lead, what it waits for, why a rule made it refuse, and why it deleted entries.
-fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
-    let mut answers = vec![simulation.why(WhyQuestion::Waits(node))];
-    match simulation.view().node(node).and_then(NodeView::role) {
-        // For a candidate, the main question is why it is not leader yet.
-        Some(Role::Candidate) => answers.insert(0, simulation.why(WhyQuestion::NotLeader(node))),
-        Some(_) => answers.push(simulation.why(WhyQuestion::NotLeader(node))),
-        None => {}
-    }
-    let refusal = simulation.why(WhyQuestion::Refused(node));
-    if refusal.reasons.iter().any(|reason| reason.rule.is_some()) {
-        answers.push(refusal);
-    }
-    match simulation.writes().why_deleted(node) {
-        // If the server has just lost entries, that is probably what the user wants to know about.
-        Some(Deletion { answer, is_recent: true }) => answers.insert(0, answer),
-        Some(Deletion { answer, is_recent: false }) => answers.push(answer),
-        None => {}
-    }
-    answers
-}
 
 /// `None` if nothing was asked.
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
