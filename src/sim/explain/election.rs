@@ -17,6 +17,8 @@ use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffe
 const FORECAST_TICKS_MAX: u64 = 20;
 /// With more messages in flight than this, no advice is computed, because that would slow down drawing.
 const FLIGHTS_MAX: usize = 200;
+/// The most server ticks and deliveries that [`next_timeouts`] simulates. Drawing calls it for each frame.
+const TIMEOUT_WORK_MAX: u64 = 500;
 
 /// What the user can do about an election in which a voter has yet to choose.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -121,6 +123,25 @@ fn deliveries_to_split(mut cluster: Cluster, term: Term) -> Option<usize> {
         cluster = fork_after(view, &deliver_oldest(rival, ballot.voter))?;
         deliveries += 1;
     }
+}
+
+/// The ticks until the next election starts if only time passes, and the servers that start one in that tick.
+pub(crate) fn next_timeouts(view: ClusterView<'_>, ticks_max: u64) -> Option<(u64, NodeSet)> {
+    let mut fork = view.fork();
+    let mut ticks = 0;
+    while ticks < ticks_max && fork.view().work() < view.work() + TIMEOUT_WORK_MAX {
+        let mut buffer = EventBuffer::default();
+        fork.act(&Action::Tick(1), &mut buffer).ok()?;
+        ticks = fork.view().now().0 - view.now().0;
+        let campaigns = buffer.events.iter().filter(|event| {
+            matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
+        });
+        let timed_out: NodeSet = campaigns.filter_map(|event| event.node).collect();
+        if !timed_out.is_empty() {
+            return Some((ticks, timed_out));
+        }
+    }
+    None
 }
 
 /// A fork of the cluster after an action; `None` if the action is impossible.

@@ -2,17 +2,12 @@
 
 use super::{ServerStatus, View};
 use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::node::{Event, Role};
+use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
-use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{Action, EventBuffer, NORMAL_CLOCK_RATE, NodeView};
-use crate::sim::explain::election::voters_to_ask_again;
-use crate::sim::play::statement::Instruction;
+use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::explain::election::{next_timeouts, voters_to_ask_again};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
-
-/// The most server ticks and deliveries that one frame spends on looking for the next timeout.
-const LOOK_AHEAD_WORK_MAX: u64 = 500;
 
 /// The timers that are shown at one moment.
 pub(crate) struct TimerRace {
@@ -145,22 +140,8 @@ fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
 
     // Future messages may restart some timers. That depends on all network faults, so simulate a copy of the run.
     let longest = running().map(|timer| timer.ticks_left).max().unwrap_or(0);
-    let mut copy = view.simulation.history().current_run().clone();
-    copy.stop();
-    let tick = Instruction::act(Action::Tick(1));
-    let work_max = view.cluster.work() + LOOK_AHEAD_WORK_MAX;
-    let mut ticks = 0;
-    while ticks < longest && copy.view().work() < work_max {
-        let mut buffer = EventBuffer::default();
-        let Ok(()) = copy.execute(&tick, &mut buffer) else { break };
-        ticks = copy.view().now().0 - view.cluster.now().0;
-        let campaigns = buffer.events.iter().filter(|event| {
-            matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
-        });
-        let timed_out: NodeSet = campaigns.filter_map(|event| event.node).collect();
-        if !timed_out.is_empty() {
-            return timed_out.intersection(due_in(ticks));
-        }
-    }
-    NodeSet::default()
+    let Some((ticks, timed_out)) = next_timeouts(view.cluster, longest) else {
+        return NodeSet::EMPTY;
+    };
+    timed_out.intersection(due_in(ticks))
 }
