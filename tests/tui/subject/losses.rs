@@ -42,18 +42,19 @@ fn is_reply(kind: MessageKind) -> bool {
     kind.name().contains("reply")
 }
 
-/// The number of ticks until a server does something that is wanted, if only time passes.
-fn ticks_until(
+/// The first wanted thing that a server does if only time passes, and the number of ticks until then.
+fn first_event(
     window: &TestWindow,
     server: u64,
     ticks_max: u64,
     is_wanted: impl Fn(&Fact) -> bool,
-) -> Option<u64> {
+) -> Option<(u64, Fact)> {
     let mut buffer = EventBuffer::default();
     window.view().fork().act(&Action::Tick(ticks_max + 1), &mut buffer).expect("time can pass");
     let is_at_server = |event: &&ClusterEvent| event.node.is_some_and(|node| node.0 == server);
     let event = buffer.events.iter().filter(is_at_server).find(|event| is_wanted(&event.fact))?;
-    Some(event.tick.0 - window.view().now().0).filter(|ticks| *ticks <= ticks_max)
+    let ticks = event.tick.0 - window.view().now().0;
+    (ticks <= ticks_max).then(|| (ticks, event.fact.clone()))
 }
 
 /// Compares what Now predicts with a copy of the run. Returns whether it predicts anything.
@@ -66,21 +67,18 @@ fn check_prediction(window: &mut TestWindow, requester: u64, peer: u64) -> bool 
         it[1].parse::<u64>().ok().filter(|_| is_duration)
     });
     let Some(ticks) = count.or(text.contains("in this tick").then_some(0)) else { return false };
-    let request = ticks_until(
-        window,
-        requester,
-        ticks,
-        |fact| matches!(fact, Fact::Sent { to, brief, .. } if to.0 == peer && !is_reply(brief.kind())),
-    );
-    let is_true = if text.contains("no request") {
-        request.is_none()
-    } else if text.contains(&format!("s{requester} steps down ")) {
-        let is_step_down = |fact: &Fact| matches!(fact, Fact::Node(Event::SteppedDown { .. }));
-        ticks_until(window, requester, ticks, is_step_down) == Some(ticks)
-            && request.is_none_or(|request| request == ticks)
-    } else {
-        request == Some(ticks)
+    let is_request = |fact: &Fact| match fact {
+        Fact::Sent { to, brief, .. } => to.0 == peer && !is_reply(brief.kind()),
+        _ => false,
     };
+    let request = first_event(window, requester, ticks, is_request).map(|(ticks, _)| ticks);
+    let is_true = request == (!text.contains("no request")).then_some(ticks);
+    assert!(text.contains(&format!("if only time passes, s{requester} ")), "{text}");
+    let changes_role =
+        |fact: &Fact| matches!(fact, Fact::Node(Event::SteppedDown { .. } | Event::Leader { .. }));
+    let first =
+        first_event(window, requester, ticks, |fact| is_request(fact) || changes_role(fact));
+    assert!(!first.is_some_and(|(_, fact)| changes_role(&fact)), "{}", window.shown());
     assert!(is_true, "{request:?}\n{}", window.shown());
     true
 }
@@ -166,28 +164,32 @@ fn every_pane_shows_the_message_that_was_lost() {
 #[test]
 fn a_dropped_request_says_when_it_is_sent_again() {
     let mut window = TestWindow::of(5);
-    window
-        .keys(RIVALS)
-        .keys("3 d d")
-        .sees("no retry: s1 steps down in 3 ticks, when it hears")
-        .sees("s4 has won");
-    window.keys("Esc d d").sees("dropped the vote request from s4 to s3");
-    window.sees("s4 → s3 RequestVote").sees("s4 sends it again in 3 ticks");
+    window.keys(RIVALS).keys("3 d d Esc d d").sees("dropped the vote request from s4 to s3");
+    window.sees("s4 → s3 RequestVote");
+    assert!(now(&mut window).contains("if only time passes, s4 sends it again in 3 ticks"));
     assert_eq!(line(&mut window), Some(lost_line(4, 3, "vote?")));
-    window.keys("V").sees("lost because you dropped it").sees("s4 sends it again in 3 ticks");
+    window.keys("V").sees("lost because you dropped it").sees("if only time passes, s4 sends");
+    window.sees("again in 3 ticks");
 
     let mut window = after(3, "elect s2; settle; submit pear=ripe");
-    window.keys("3 d d").sees("s2 → s3 AppendEntries").sees("s2 sends #2 to s3 again in");
+    window.keys("3 d d").sees("s2 → s3 AppendEntries");
+    assert!(now(&mut window).contains("if only time passes, s2 sends #2 to s3 again in"));
+}
+
+#[test]
+fn a_loss_does_not_reveal_who_wins_the_election() {
+    // s1 would lose the first election, and win the second.
+    for keys in [RIVALS, "1 t"] {
+        let text = now(TestWindow::of(5).sized(120, 40).keys(keys).keys("3 d d"));
+        assert!(text.trim_end().ends_with("lost because you dropped it"), "{text}");
+    }
 }
 
 #[test]
 fn nothing_is_predicted_past_an_action_that_going_forward_repeats() {
-    let mut window = TestWindow::of(5);
-    window
-        .keys("1 t 3 d d")
-        .sees("s1 will send s3 AppendEntries as leader in 2 ticks")
-        .keys("1 x E");
-    window.sees("lost because you dropped it").misses("in 2 ticks");
+    let mut window = after(5, "elect s1; settle; submit pear=ripe");
+    window.keys("3 d d").sees("if only time passes").keys("1 x E");
+    window.sees("lost because you dropped it").misses("if only time passes");
 }
 
 #[test]

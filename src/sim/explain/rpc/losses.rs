@@ -4,7 +4,6 @@ use super::messages::{arguments, name};
 use super::{Importance, ObservedStep, RpcRow};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Event;
-use crate::raft::node::event::StepDown;
 use crate::raft::node::event::words::{entries, nodes, ticks};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
@@ -64,9 +63,11 @@ impl LostRpc {
             let text = format!("lost {}", (step.explain)(event).reason());
             rows.push(RpcRow::new(Importance::Decisive, text).warning());
         }
-        if step.may_predict {
-            let prediction = self.predict_next_request(step.after);
-            rows.extend(prediction.map(|text| RpcRow::new(Importance::Decisive, text)));
+        if step.may_predict
+            && let Some(prediction) = self.predict_next_request(step.after)
+        {
+            let text = format!("if only time passes, {prediction}");
+            rows.push(RpcRow::new(Importance::Decisive, text));
         }
         // Messages that were lost as they were sent have rows of their own.
         let is_from_flight = |it: &Self| step.before.message_in_flight(it.number).is_some();
@@ -89,6 +90,8 @@ impl LostRpc {
 
     /// Says what the requester next sends to its peer if only time passes. A reply is never sent again by itself, so only
     /// a new request can make up for its loss.
+    ///
+    /// Returns `None` if the requester would first win or step down, because that gives away the result of an election.
     fn predict_next_request(self, cluster: ClusterView<'_>) -> Option<String> {
         let (requester, peer) = self.requester_and_peer();
         let request_in = |event: &ClusterEvent| match event.fact {
@@ -97,11 +100,14 @@ impl LostRpc {
             }
             _ => None,
         };
-        let is_step_down = |event: &ClusterEvent| {
+        let changes_role = |event: &ClusterEvent| {
             event.node == Some(requester)
-                && matches!(event.fact, Fact::Node(Event::SteppedDown { .. }))
+                && matches!(
+                    event.fact,
+                    Fact::Node(Event::SteppedDown { .. } | Event::Leader { .. })
+                )
         };
-        let is_wanted = |event: &ClusterEvent| request_in(event).is_some() || is_step_down(event);
+        let is_wanted = |event: &ClusterEvent| request_in(event).is_some() || changes_role(event);
         let prediction = match wait_for(cluster, |event, _| is_wanted(event)) {
             Ok(prediction) => prediction,
             Err(0 | 1) => return None,
@@ -115,17 +121,8 @@ impl LostRpc {
             0 => "later in this tick".to_owned(),
             count => format!("in {}", ticks(count)),
         };
-        Some(match request_in(&prediction.event) {
-            Some((term, request)) => {
-                format!("{requester} {} {when}", self.describe_request(term, request))
-            }
-            None => {
-                format!(
-                    "no retry: {requester} steps down {when}{}",
-                    step_down_cause(&prediction.event)
-                )
-            }
-        })
+        let (term, request) = request_in(&prediction.event)?;
+        Some(format!("{requester} {} {when}", self.describe_request(term, request)))
     }
 
     /// The verb phrase for the requester's next request: `sends it again`, `asks s2 again`.
@@ -146,24 +143,7 @@ impl LostRpc {
             }
             (lost, _) if lost == request => "sends it again".to_owned(),
             (MessageSummary::VoteReply(_), MessageSummary::Vote(_)) => format!("asks {peer} again"),
-            (
-                MessageSummary::Vote(_) | MessageSummary::VoteReply(_),
-                MessageSummary::Append { .. },
-            ) => {
-                format!("will send {peer} {name} as leader")
-            }
             _ => format!("sends {peer} {name}"),
         }
-    }
-}
-
-/// The clause that follows a predicted step down, with its comma.
-fn step_down_cause(event: &ClusterEvent) -> String {
-    let Fact::Node(Event::SteppedDown { why, .. }) = event.fact else { return String::new() };
-    match why {
-        StepDown::NewerTerm { from, .. } => format!(", when it sees {from}'s higher term"),
-        StepDown::LeaderOfOwnTerm { leader } => format!(", when it hears that {leader} has won"),
-        StepDown::NoQuorum { .. } => ", because no majority answers".to_owned(),
-        StepDown::Removed => ", because it was removed".to_owned(),
     }
 }
