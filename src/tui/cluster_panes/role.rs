@@ -152,7 +152,10 @@ pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen:
         } else {
             pen.cut(&format!(" #{index}"), TIMER_WIDTH, theme.text());
         }
-    } else if view.repair_checks().is_none() || is_unaware_of_removal(view, node) {
+    } else if view.repair_checks().is_none()
+        || !shows_next_indexes(view)
+        || is_unaware_of_removal(view, node)
+    {
         draw_timer(view, node, pen);
     }
 }
@@ -179,8 +182,9 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
         return None;
     }
     if let Some(checks) = view.repair_checks() {
-        let next_index = view.cluster.node(checks.leader)?.next_index(follower.id());
-        return checks.has_follower(follower.id()).then_some(next_index);
+        // Beside another leader's message, these values would seem to be that leader's.
+        let leader = view.shown_leader().filter(|leader| leader.id() == checks.leader)?;
+        return checks.has_follower(follower.id()).then(|| leader.next_index(follower.id()));
     }
     let leader = view.shown_leader().filter(|leader| leader.id() != follower.id())?;
     let progress = leader.progress(follower.id())?;

@@ -10,7 +10,6 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::{PrevoteDenial, VoteDenial};
 use crate::sim::cluster::event::MessageSummary;
-use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// The entries that are compared between the sender of a request and its receivers.
@@ -31,16 +30,20 @@ pub(crate) struct Verdict {
     /// From a sentence down to a single word.
     pub(crate) wordings: Vec<String>,
     pub(crate) style: Style,
-    /// Whether the logs match, and the words for a sign that stands at the compared column. `None` while it is pending.
-    pub(super) at_column: Option<(bool, String)>,
+    /// The sign that stands between the two compared entries, and its wordings, longest first. `None` if the sender no
+    /// longer has its entry.
+    pub(crate) at_column: Option<(char, Vec<String>)>,
     /// The append has not arrived, so the note has the follower's `matchIndex` instead of a result.
-    pub(super) is_pending: bool,
+    pub(crate) is_pending: bool,
 }
 
 impl Comparison {
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
-            None => return Some(view.repair_checks()?.comparison(view)),
+            None => match (view.repair_checks()?, view.repair_pair()) {
+                (checks, Some([leader, follower])) => checks.between(leader.id(), follower.id())?,
+                (checks, None) => return Some(checks.comparison(view)),
+            },
             Some(FrameSubject::Lost(..) | FrameSubject::Step(_) | FrameSubject::Other) => {
                 return None;
             }
@@ -116,21 +119,6 @@ impl Comparison {
     /// The index that is marked in a server's log.
     pub(crate) fn marked_index(&self, server: NodeId) -> Option<Index> {
         self.marks.iter().find(|(marked, _)| *marked == server).map(|(_, index)| *index)
-    }
-
-    /// The sign and the words for a follower's check, to be drawn at the compared column.
-    pub(crate) fn verdict_at_column(
-        &self,
-        follower: NodeId,
-        theme: &Theme,
-    ) -> Option<(char, String, Style)> {
-        let verdict = self.verdicts.iter().find(|verdict| verdict.follower == follower)?;
-        let (sign, text) = match &verdict.at_column {
-            Some((true, text)) => ('=', text.clone()),
-            Some((false, text)) => (theme.differs_sign(), text.clone()),
-            None => ('?', format!("{follower} has yet to check this")),
-        };
-        Some((sign, text, verdict.style))
     }
 
     /// The longest caption that fits.

@@ -32,11 +32,14 @@ pub(crate) struct LogChecks {
 
 /// One follower's check of one append.
 #[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 struct LogCheck {
     follower: NodeId,
     /// The append's `prevLogIndex` and `prevLogTerm`.
     prev: LogPosition,
     prev_entry: PrevEntry,
+    /// Whether the sender still has the entry `prev`. A former leader may have replaced or lost it.
+    is_in_senders_log: bool,
     /// The leader's `matchIndex` for this follower. `None` if the append's sender no longer leads.
     match_index: Option<Index>,
     /// The append, or the reply to it.
@@ -113,7 +116,7 @@ impl LogCheck {
         let shorter = is_rejected.then(|| format!("#{index}: no"));
         Some(Verdict {
             follower,
-            at_column: self.is_done.then(|| (!is_rejected, self.text_at_column())),
+            at_column: self.is_in_senders_log.then(|| self.at_column(theme)),
             wordings: [sentence, short]
                 .into_iter()
                 .skip((has_report && self.is_done).into())
@@ -125,16 +128,28 @@ impl LogCheck {
         })
     }
 
-    fn text_at_column(&self) -> String {
+    fn at_column(&self, theme: &Theme) -> (char, Vec<String>) {
         let Self { follower, prev: LogPosition { index, term }, .. } = *self;
+        let differs = theme.differs_sign();
         match self.prev_entry {
-            PrevEntry::Missing => format!("{follower} has no #{index}"),
-            PrevEntry::OtherTerm(other) => {
-                format!("term {term}, but {follower} has term {other} at #{index}")
+            PrevEntry::LogStart if !self.is_done => {
+                ('?', vec![format!("{follower} has yet to check the start")])
             }
-            PrevEntry::SameTerm => format!("both have term {term} at #{index}"),
-            PrevEntry::LogStart => "any log matches at the start".to_owned(),
-            PrevEntry::Compacted => format!("{follower} found a match"),
+            _ if !self.is_done => ('?', vec![format!("{follower} has yet to check this")]),
+            PrevEntry::Missing => (differs, vec![format!("{follower} has no #{index}")]),
+            PrevEntry::OtherTerm(other) => {
+                let start = format!("term {term}, but {follower} has");
+                (
+                    differs,
+                    vec![format!("{start} term {other} at #{index}"), format!("{start} {other}")],
+                )
+            }
+            PrevEntry::SameTerm => {
+                let short = format!("both have term {term}");
+                ('=', vec![format!("{short} at #{index}"), short])
+            }
+            PrevEntry::LogStart => ('=', vec!["any log matches at the start".to_owned()]),
+            PrevEntry::Compacted => ('=', vec![format!("{follower} found a match")]),
         }
     }
 
@@ -276,6 +291,12 @@ impl LogChecks {
         (check.is_repair && !check.is_done).then_some(check.message)
     }
 
+    /// Only the check of an append from this leader to this follower.
+    pub(super) fn between(&self, leader: NodeId, follower: NodeId) -> Option<Self> {
+        let check = self.of_follower(follower).filter(|_| self.leader == leader)?;
+        Some(Self { leader, checks: vec![*check] })
+    }
+
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
         self.checks.iter().find(|check| check.follower == node)
     }
@@ -287,9 +308,7 @@ impl LogChecks {
         let repair = self.checks.iter().find(|check| check.is_repair);
         let described = selected.or(repair).unwrap_or(&self.checks[0]);
         let mut marks: Vec<_> = self.checks.iter().map(|it| (it.follower, it.prev.index)).collect();
-        // A former leader may have replaced the entry since it sent the append.
-        let leader = view.cluster.node(self.leader);
-        if leader.is_some_and(|leader| PrevEntry::in_log_of(leader, described.prev).is_match()) {
+        if described.is_in_senders_log {
             marks.push((self.leader, described.prev.index));
         }
         let with_notes = self
@@ -320,8 +339,8 @@ impl LogChecks {
     /// be beyond that index. False while the frame is about something other than this follower's check.
     pub(crate) fn tries(&self, view: &View<'_>, follower: NodeId, index: Index) -> bool {
         let is_marked = view.comparison().is_some_and(|it| it.marked_index(follower).is_some());
-        let is_leader_involved = view.subject_message().is_none_or(|it| it.involves(self.leader));
-        let check = self.of_follower(follower).filter(|_| is_marked && is_leader_involved);
+        let is_own = view.subject_message().is_none_or(|it| it.requester() == self.leader);
+        let check = self.of_follower(follower).filter(|_| is_marked && is_own);
         check.is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
@@ -357,7 +376,7 @@ impl LogChecks {
 pub(crate) struct NextIndexMove {
     /// `None` with pipelining, where nextIndex may have run ahead of the rejected append.
     from: Option<Index>,
-    pub(crate) to: Index,
+    to: Index,
 }
 
 impl NextIndexMove {
@@ -373,13 +392,18 @@ impl NextIndexMove {
 }
 
 /// The move of nextIndex that the frame's message shows: the rejection that causes it, or the append that follows it.
+/// `None` if nextIndex has changed again since.
 pub(crate) fn next_index_move(
     view: &View<'_>,
     leader: NodeId,
     follower: NodeId,
 ) -> Option<NextIndexMove> {
-    let message =
-        view.subject_message().filter(|it| it.involves(leader) && it.involves(follower))?;
+    let message = view.subject_message()?;
+    if view.subject()?.request_link() != Some((leader, follower)) {
+        return None;
+    }
+    let next_index = view.cluster.node(leader)?.progress(follower)?.next_index;
+    let is_in_effect = |moved: &NextIndexMove| moved.to == next_index;
     let move_in = |decision| match decision {
         Event::BackedOff { peer, from, to, .. } if peer == follower && to < from => {
             Some(NextIndexMove {
@@ -390,7 +414,7 @@ pub(crate) fn next_index_move(
         _ => None,
     };
     let Message::AppendEntries(append) = &message.flight.envelope.message else {
-        return message.decisions().find_map(move_in);
+        return message.decisions().find_map(move_in).filter(is_in_effect);
     };
     let events = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
     let of_leader =
@@ -400,7 +424,10 @@ pub(crate) fn next_index_move(
         });
     let mut in_term = of_leader.take_while(|decision| !matches!(decision, Event::Leader { .. }));
     let is_current = message.flight.envelope.term == view.cluster.node(leader)?.hard_state().term;
-    in_term.find_map(move_in).filter(|it| is_current && it.to == append.prev.index.next())
+    in_term
+        .find_map(move_in)
+        .filter(is_in_effect)
+        .filter(|it| is_current && it.to == append.prev.index.next())
 }
 
 /// Says that the leader has already lowered `nextIndex` after a follower's rejection at `rejected`. `None` if it has
@@ -479,10 +506,16 @@ fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> 
     if node.hard_state().term > flight.envelope.term {
         return None;
     }
+    let is_in_senders_log = match PrevEntry::in_log_of(leader, append.prev) {
+        // In a higher term, the snapshot may cover another leader's entry.
+        PrevEntry::Compacted => leader.hard_state().term == flight.envelope.term,
+        entry => entry.is_match(),
+    };
     Some(LogCheck {
         follower,
         prev: append.prev,
         prev_entry: PrevEntry::in_log_of(node, append.prev),
+        is_in_senders_log,
         match_index: leader.progress(follower).map(|progress| progress.match_index),
         message: flight.number,
         is_done: false,
@@ -517,6 +550,7 @@ fn check_of_reply(
         follower,
         prev,
         prev_entry,
+        is_in_senders_log: true,
         match_index: Some(leader.progress(follower)?.match_index),
         message: flight.number,
         is_done: true,

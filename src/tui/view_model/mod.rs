@@ -23,6 +23,7 @@ pub(crate) mod message_list;
 mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod prose;
+mod repair_pair;
 pub(crate) mod sheet;
 mod status;
 pub(crate) mod store_keys;

@@ -72,6 +72,13 @@ impl<'a> FrameSubject<'a> {
         }
     }
 
+    /// Like [`Self::link`], but a reply gives the link of the request that it answers.
+    pub(super) fn request_link(self) -> Option<(NodeId, NodeId)> {
+        let (from, to) = self.link()?;
+        let (_, summary) = self.contents()?;
+        Some(if summary.kind().is_reply() { (to, from) } else { (from, to) })
+    }
+
     /// The term and the contents, if the subject is a message, lost or not.
     pub(crate) fn contents(self) -> Option<(Term, MessageSummary)> {
         match self {
@@ -85,11 +92,6 @@ impl<'a> FrameSubject<'a> {
 }
 
 impl SubjectMessage<'_> {
-    /// Whether a server is the sender or the receiver.
-    pub(crate) fn involves(self, server: NodeId) -> bool {
-        [self.flight.envelope.from, self.flight.envelope.to].contains(&server)
-    }
-
     /// The server that sent the request, which for a reply is the receiver.
     pub(crate) fn requester(self) -> NodeId {
         let envelope = &self.flight.envelope;

@@ -8,7 +8,7 @@ use super::disclosure::Disclosure;
 use super::keymap::Keymap;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
-use super::subject::PageSubject;
+use super::subject::{FrameSubject, PageSubject};
 use super::timers::TimerRace;
 use super::{Layer, PaneRow, deletions, prose};
 use crate::raft::ids::{Index, NodeId, Term};
@@ -460,7 +460,8 @@ impl<'a> View<'a> {
     /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the
     /// subject, the one that repairs a log, the selected one, and that of the highest term.
     pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
-        let requester = self.subject_message().and_then(|it| self.cluster.node(it.requester()));
+        let link = self.subject().and_then(FrameSubject::request_link);
+        let requester = link.and_then(|(requester, _)| self.cluster.node(requester));
         if let Some(leader) = requester.filter(|node| node.role() == Some(Role::Leader)) {
             return Some(leader);
         }

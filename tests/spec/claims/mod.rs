@@ -25,6 +25,7 @@ mod picture;
 mod predictions;
 mod reasons;
 mod repair;
+mod scenes;
 mod texts;
 mod truth;
 mod waiting;

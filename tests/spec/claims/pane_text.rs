@@ -45,7 +45,7 @@ pub fn index_over(index_row: &[char], row: &[char], column: usize) -> Option<u64
 }
 
 /// The words of a row that are indexes, `#7` or `12`, each with the column at which it begins.
-fn labels(row: &[char]) -> impl Iterator<Item = (usize, u64)> {
+pub fn labels(row: &[char]) -> impl Iterator<Item = (usize, u64)> {
     let mut next_column = 0;
     row.split(|sign| *sign == ' ').filter_map(move |word| {
         let column = next_column;

@@ -304,7 +304,8 @@ fn every_scene_lists_the_messages_to_choose_from() {
             let mut window =
                 after(servers, "elect s2; settle; submit Pear=Ripe").sized(width, height);
             window.keys(keys).keys("3 d").sees("Messages").sees("s2▸s3 append #2");
-            window.keys("d").sees("lost because you dropped it").sees("s2 sends #2 to s3");
+            window.keys("d").sees("lost because you dropped it");
+            window.sees("if only time passes, s2 sends").sees("#2 to s3 again");
         }
     }
 }
@@ -409,8 +410,70 @@ fn a_lost_message_is_not_blamed_for_an_earlier_deletion() {
 }
 
 #[test]
-fn a_play_does_not_promise_that_the_picture_follows_the_steps() {
-    let mut window =
-        TestWindow::playing("cluster 3\nnote \"Before.\"\nelect s1\nnote \"After.\"\n");
-    window.keys("V v v v v").sees("the picture is automatic again").misses("your steps");
+fn the_automatic_picture_follows_the_steps_only_outside_a_play() {
+    let play = TestWindow::playing("cluster 3\nnote \"Before.\"\nelect s1\nnote \"After.\"\n");
+    for (mut window, expected) in [(play, Scene::Overview), (after(3, "tick"), Scene::Election)] {
+        window.keys("V v v v v").sees("the picture is automatic again");
+        assert_eq!(scene(window.keys("2 t e")), expected, "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_stale_leaders_append_is_checked_against_its_own_log() {
+    let mut window = TestWindow::of(5);
+    window.keys("V 1 t ssssss p 12|345 Enter c exam=monday Enter sss 3 t ssssss H 2 J");
+    window.sees("both have term 1 at #2").sees("s1's nextIndex for s2");
+    assert_eq!(window.shown().matches("exam=monday").count(), 2, "{}", window.shown());
+}
+
+#[test]
+fn no_verdict_stands_below_an_entry_that_the_sender_has_replaced() {
+    let mut window = after(5, "elect s1; settle; split 12|345");
+    window.line("submit s1 Old=1; tick 3; hold s1->s2; submit s1 Old=2; elect s3; tick 6");
+    window.line("lose s3->s2; heal; tick 8").keys("V v v").line("deliver s1->s2 append");
+    window.sees("s2 has #2 of term 1").sees("s1 has no nextIndex for s2").misses("both have");
+}
+
+#[test]
+fn a_move_of_next_index_is_shown_only_while_it_is_current() {
+    let play = "cluster 3; set pipeline off; set noop off; set backtrack one
+        preset s1 s3 term=3 log=[1 1 3]; preset s2 term=2 log=[1 1 2]";
+    for view in ["", "V"] {
+        let mut window = TestWindow::playing(play);
+        window.line("elect s1; tick 2").keys(view).keys("2 J J").sees("4 → 3");
+        window.line("submit s1 x=1").keys("J").sees("prevLogIndex 2").misses("4 → 3");
+    }
+}
+
+#[test]
+fn a_deletion_is_not_blamed_on_a_message_to_another_server() {
+    let mut window = after(5, "elect s1; settle; split 12|345").sized(160, 50);
+    window.line("submit s1 Old=1; tick 3; elect s3; tick 6; heal");
+    window.press_until("e", |window| window.shown().contains("s2 deleted this"));
+    window.sees("s1 deleted this earlier").misses("s2 deleted this earlier");
+}
+
+#[test]
+fn a_long_question_shows_all_of_its_choices_in_every_scene() {
+    let question = "Which of these servers can win now? ".repeat(8);
+    let ends = ["Apple", "Birch", "Cedar", "Dahlia"];
+    let choices =
+        ends.map(|end| format!("\"{}{end}\"", "the one with the longest log, ".repeat(3)));
+    for (servers, (width, height), _) in cases().filter(|(.., has_colors)| *has_colors) {
+        let play = format!(
+            "cluster {servers}\nelect s1\nsettle\nask \"{question}\" | *{}\nanswer \"Yes.\"",
+            choices.join(" | ")
+        );
+        let mut window = TestWindow::playing(&play).sized(width, height);
+        window.keys("V").press_until("n", |window| window.is_at_question());
+        if servers <= 5 {
+            window.sees("no-op");
+        }
+        for _ in 0..3 {
+            for end in ends {
+                window.sees(end);
+            }
+            window.keys("v");
+        }
+    }
 }

@@ -38,10 +38,15 @@ pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option
     ))
 }
 
-/// Describes a jump of `nextIndex`, both where the leader handles the rejection and where its next append arrives.
+/// Describes a jump of `nextIndex`, both where the leader handles the rejection and where its next append arrives,
+/// unless `nextIndex` has changed again by then.
 pub(super) fn jump_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
     let envelope = delivery.envelope;
     if let Message::AppendEntries(append) = &envelope.message {
+        let progress = delivery.step.after.node(envelope.from)?.progress(envelope.to)?;
+        if progress.next_index != append.prev.index.next() {
+            return None;
+        }
         describe_jump(delivery.step.sending, envelope.to, |_| Some(append.prev.term))
     } else {
         describe_jump(delivery.step.events, envelope.from, |index| {

@@ -5,7 +5,6 @@ use super::grid::{Form, Grid};
 use super::style::TableKind;
 use super::table::Table;
 use crate::raft::ids::Index;
-use crate::raft::node::Event;
 use crate::raft::node::event::words::nodes;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -93,7 +92,9 @@ pub(super) fn label_below(
     let mut labels = vec![format!("{server} {verb} {object}")];
     // Beside a later message, the plain label would seem to blame that message.
     let has_subject_deleted = view.subject_message().is_some_and(|message| {
-        message.decisions().any(|decision| matches!(decision, Event::Truncated { .. }))
+        let mut own_events = message.events.iter().filter(|event| event.node == Some(server));
+        message.has_arrived
+            && own_events.any(|it| Deletion::by_event(view.simulation, it).is_some())
     });
     if view.subject_link().is_some() && !has_subject_deleted && !deletion.is_loss() {
         labels

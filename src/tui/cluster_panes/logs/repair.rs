@@ -1,25 +1,29 @@
 //! The presenter view's picture of a log repair: the leader's log right above a follower's, and between them the append
 //! and the verdict of its check. One line sums up the other servers.
+//!
+//! Here, the *leader* is the upper server of [`View::repair_pair`]. It may be stale, or may not lead at all.
 
 use super::entry_text::cell_text;
 use super::grid::{Form, Grid, Outline};
 use super::outline::first_indexes;
 use super::style::TableKind;
 use super::table::Table;
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::Index;
 use crate::raft::log::Payload;
+use crate::raft::node::Role;
 use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::conflict::first_difference;
-use crate::tui::state::layout::split_top;
+use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::next_index_move;
 use crate::tui::view_model::subject::FrameSubject;
+use crate::tui::view_model::words::first_that_fits;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -30,14 +34,12 @@ const HEIGHT_FOR_MARGIN: u16 = 22;
 
 /// The leader and the follower that the picture is about. `None` if there are no such two, or they may not be shown.
 pub(super) fn pair<'a>(view: &View<'a>) -> Option<[NodeView<'a>; 2]> {
-    let leader = view.facts.leader.filter(|_| view.shows().viewpoint.is_none())?;
-    // The text below is about the frame's message, so the picture must have both ends of it.
-    let link = view.subject_link().filter(|(from, to)| [*from, *to].contains(&leader.id()));
-    let peer = link.map(|(from, to)| if from == leader.id() { to } else { from });
-    let preferred = [peer, view.ui.scene.follower, view.server_in_repair()].into_iter().flatten();
-    let mut followers =
-        preferred.filter_map(|id| view.cluster.node(id)).chain(view.cluster.nodes());
-    Some([leader, followers.find(|node| node.id() != leader.id())?])
+    view.repair_pair()
+}
+
+/// The table leaves the last column free, for the pointer to a nextIndex after the end of the log.
+pub(crate) fn table_area(area: Rect) -> Rect {
+    Rect { width: area.width.saturating_sub(1), ..area }
 }
 
 /// Narrows the outline of all logs to these two, and puts the entries of the frame's message first.
@@ -51,16 +53,18 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
     // In a deletion, the entries that are replaced matter more than the one that has matched.
     let (before, after) =
         if view.deletion(follower).is_some() { (None, compared) } else { (compared, None) };
-    let sent = sent_entries(view, pair);
+    let sent = sent_entries(view, leader);
     let changed = conflict.iter().chain(&sent).flat_map(first_indexes);
     let prioritized = before.into_iter().chain(changed).chain(after).collect();
     let newest = leader.log().last_index().max(Index::FIRST);
     let last = conflict.as_ref().map_or(follower_end, |it| *it.end()).max(follower_end).max(newest);
+    let first_sent = sent.map(|sent| *sent.start());
+    let pointed_at = [compared, shown_next_index(view, pair), first_sent].into_iter().flatten();
     Outline {
         last,
         newest,
         prioritized,
-        marked: Vec::from_iter(compared),
+        marked: pointed_at.filter(|index| (Index::FIRST..=last).contains(index)).collect(),
         log_ends: vec![follower_end, newest],
         favours_writes: true,
         conflict,
@@ -68,17 +72,21 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
     }
 }
 
-/// The entries of the append that the frame is about, lost or not, if it goes from this leader to this follower.
-fn sent_entries(
-    view: &View<'_>,
-    [leader, follower]: [NodeView<'_>; 2],
-) -> Option<RangeInclusive<Index>> {
-    let subject = view.subject()?;
-    let (term, MessageSummary::Append { prev, count, .. }) = subject.contents()? else {
+fn shown_next_index(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2]) -> Option<Index> {
+    let progress = leader.progress(follower.id()).filter(|_| view.shows().explanations)?;
+    Some(progress.next_index)
+}
+
+/// The entries of the append that the frame is about, lost or not. `None` unless this leader has sent it in its current
+/// term, because a former leader may have other entries there.
+fn sent_entries(view: &View<'_>, leader: NodeView<'_>) -> Option<RangeInclusive<Index>> {
+    let (term, MessageSummary::Append { prev, count, .. }) = view.subject()?.contents()? else {
         return None;
     };
-    let is_on_link = subject.link() == Some((leader.id(), follower.id()));
-    let is_current = is_on_link && term == leader.hard_state().term;
+    let (sender, _) = view.subject_link()?;
+    let is_current = sender == leader.id()
+        && leader.role() == Some(Role::Leader)
+        && term == leader.hard_state().term;
     (is_current && count > 0).then(|| prev.index.next()..=prev.index.plus(count))
 }
 
@@ -97,14 +105,15 @@ pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
     };
     let (_, rest) = split_top(area, u16::from(area.height >= HEIGHT_FOR_MARGIN));
     let (marker_line, rest) = split_top(rest, 1);
-    let table = Table::new(view, TableKind::Repair, rest);
+    let table = Table::new(view, TableKind::Repair, table_area(rest));
     table.draw(view, buffer);
-    draw_next_index(view, pair, &table.grid, table.split(marker_line)[1], buffer);
+    let (_, marker_line) = split_left(marker_line, table.style.logs_x);
+    draw_next_index(view, pair, &table.grid, marker_line, buffer);
 
     let (_, between) = split_top(rest, 1 + table.style.shape.height);
     let [_, between, _] = table.split(between);
-    draw_append(view, pair, &table.grid, between, buffer);
-    draw_verdict(view, pair[1].id(), &table.grid, split_top(between, 1).1, buffer);
+    draw_append(view, pair[0], &table.grid, between, buffer);
+    draw_verdict(view, &table.grid, split_top(between, 1).1, buffer);
 
     let (_, below) = split_top(rest, 1 + 2 * table.style.lines);
     let width = below.width.saturating_sub(2);
@@ -124,29 +133,37 @@ fn draw_next_index(
     line: Rect,
     buffer: &mut Buffer,
 ) {
-    let Some(progress) = leader.progress(follower.id()).filter(|_| view.shows().explanations)
-    else {
+    let theme = view.theme;
+    let Some(index) = shown_next_index(view, [leader, follower]) else {
+        if leader.role() != Some(Role::Leader) && view.shows().explanations {
+            let text =
+                format!("{} has no nextIndex for {}: it does not lead", leader.id(), follower.id());
+            Pen::on(buffer, line, 0, theme).text(&text, theme.label());
+        }
         return;
     };
-    let theme = view.theme;
-    let name = format!("{}'s nextIndex for {}:", leader.id(), follower.id());
-    let (index, text, style) = match next_index_move(view, leader.id(), follower.id()) {
-        Some(moved) => (moved.to, format!("{name} {}", moved.text(theme)), theme.loud().bold()),
-        None => (progress.next_index, format!("{name} {}", progress.next_index), theme.text()),
+    let (value, style) = match next_index_move(view, leader.id(), follower.id()) {
+        Some(moved) => (moved.text(theme), theme.loud().bold()),
+        None => (index.to_string(), theme.text()),
     };
+    let wordings = [
+        format!("{}'s nextIndex for {}: {value}", leader.id(), follower.id()),
+        format!("nextIndex {value}"),
+    ];
     let x = grid.column(index).map_or(grid.end_of(index), |column| column.x + 1);
-    draw_at_column((if theme.is_ascii() { 'v' } else { '▼' }, &text, style), x, view, line, buffer);
+    let sign = if theme.is_ascii() { 'v' } else { '▼' };
+    draw_at_column((sign, &wordings, style), x, view, line, buffer);
 }
 
 /// Draws a bracket below the leader's entries that the append carries.
 fn draw_append(
     view: &View<'_>,
-    pair: [NodeView<'_>; 2],
+    leader: NodeView<'_>,
     grid: &Grid,
     line: Rect,
     buffer: &mut Buffer,
 ) {
-    let Some(sent) = sent_entries(view, pair) else { return };
+    let Some(sent) = sent_entries(view, leader) else { return };
     let theme = view.theme;
     let is_lost = matches!(view.subject(), Some(FrameSubject::Lost(..)));
     let (outcome, style) =
@@ -169,25 +186,27 @@ fn draw_append(
     Pen::on(buffer, line, 0, theme).go_to(x).text(&label, style);
 }
 
-fn draw_verdict(view: &View<'_>, follower: NodeId, grid: &Grid, line: Rect, buffer: &mut Buffer) {
+fn draw_verdict(view: &View<'_>, grid: &Grid, line: Rect, buffer: &mut Buffer) {
     let Some(comparison) = view.comparison() else { return };
-    let Some((sign, text, style)) = comparison.verdict_at_column(follower, view.theme) else {
-        return;
-    };
-    let column = comparison.marked_index(follower).and_then(|index| grid.column(index));
-    draw_at_column((sign, &text, style), column.map_or(0, |it| it.x + 1), view, line, buffer);
+    let has_match_column = false;
+    let Some(verdict) = comparison.verdicts(has_match_column).next() else { return };
+    let Some((sign, wordings)) = &verdict.at_column else { return };
+    // Index 0 has no column.
+    let x = grid.column(comparison.index).map_or(0, |column| column.x + 1);
+    draw_at_column((*sign, wordings, verdict.style), x, view, line, buffer);
 }
 
-/// Draws a sign at `x`, and its text after it, or before it if there is no room.
+/// Draws a sign at `x`, and the longest wording that fits after it, or else before it.
 fn draw_at_column(
-    (sign, text, style): (char, &str, Style),
+    (sign, wordings, style): (char, &[String], Style),
     x: u16,
     view: &View<'_>,
     line: Rect,
     buffer: &mut Buffer,
 ) {
-    let x = x.min(line.width.saturating_sub(1));
-    let width = columns(text) + 1;
+    let wider_side = x.max(line.width.saturating_sub(x + 1));
+    let text = first_that_fits(wordings.iter().cloned(), wider_side.saturating_sub(1));
+    let width = columns(&text) + 1;
     let mut pen = Pen::on(buffer, line, 0, view.theme);
     if x + width >= line.width && width <= x {
         pen.go_to(x - width).text(&format!("{text} {sign}"), style);

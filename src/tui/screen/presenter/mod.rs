@@ -52,7 +52,9 @@ pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     let table = Rect { height: logs_height(view, layout) - 1, ..layout.area };
     match view.ui.scene.shown {
         Some(Scene::Overview) => logs::offers_zoom(view, TableKind::Presenter, table),
-        Some(Scene::Repair) => logs::offers_zoom(view, TableKind::Repair, table),
+        Some(Scene::Repair) => {
+            logs::offers_zoom(view, TableKind::Repair, logs::repair::table_area(table))
+        }
         Some(Scene::Election) | None => false,
     }
 }
@@ -106,7 +108,8 @@ fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Bu
         }
         return;
     }
-    let area = above_list(view, layout, area.inner(Margin::new(1, 0)));
+    let area = make_room_for_question(view, layout, area.inner(Margin::new(1, 0)), buffer);
+    let area = above_list(view, layout, area);
     for (row, line) in (0..area.height).zip(fit_lines(text_lines(view, area), area.height)) {
         Pen::on(buffer, area, row, view.theme).line(&line);
     }
@@ -146,13 +149,13 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         Rect { width: text.width.saturating_sub(1), height: text.height + spare_lines, ..text }
     };
     let mut text = inside_margins(right);
-    if is_answer_too_long(view, text) {
+    if is_page_too_long(view, text) {
         text = inside_margins(below);
         clients::draw(view, &[], client_line, buffer);
     } else {
         draw_pane(left, buffer);
     }
-    let text = above_list(view, layout, text);
+    let text = above_list(view, layout, make_room_for_question(view, layout, text, buffer));
     let lines = fit_lines(text_lines(view, text), text.height);
     // Leave a blank line below the client line, if there is room.
     let top = u16::from(cells(lines.len()) < text.height);
@@ -183,12 +186,27 @@ fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
     area.width.saturating_sub(text_width).max(usual_width)
 }
 
-/// Whether a quiz answer and its refutations overflow `area`, and so need the Network pane's space too.
-fn is_answer_too_long(view: &View<'_>, area: Rect) -> bool {
-    let Some(Page::Text(position)) = view.simulation.page() else { return false };
+/// Whether a text or a question overflows `area`. A task does not count, because it cannot be solved without the picture.
+fn is_page_too_long(view: &View<'_>, area: Rect) -> bool {
     let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
-    view.simulation.quiz().question_answered_by(position).is_some()
+    matches!(view.simulation.page(), Some(Page::Text(_) | Page::Question(_)))
         && line_count() > usize::from(area.height)
+}
+
+/// Returns the area for the text. A question that overflows `text` replaces the picture, because the class cannot vote
+/// without seeing every choice.
+fn make_room_for_question(
+    view: &View<'_>,
+    layout: &Layout,
+    text: Rect,
+    buffer: &mut Buffer,
+) -> Rect {
+    if !matches!(view.simulation.page(), Some(Page::Question(_))) || !is_page_too_long(view, text) {
+        return text;
+    }
+    let (_, below_headline) = split_top(Rect { height: text.bottom(), ..layout.area }, 1);
+    wipe(below_headline, buffer);
+    below_headline.inner(Margin::new(1, 0))
 }
 
 /// Draws a lecture's title and its chapter, as at the foot of a slide.
