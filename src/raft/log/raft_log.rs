@@ -292,6 +292,11 @@ impl RaftLog {
     /// The first index at which two logs are known to differ. In a range that either log has compacted, only the last
     /// term can be compared.
     pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
+        self.first_difference_after(other, Index::ZERO)
+    }
+
+    /// Like [`Self::first_difference`], but skips the entries up to `agreed`, which the caller knows to be equal.
+    pub(crate) fn first_difference_after(&self, other: &Self, agreed: Index) -> Option<Index> {
         let higher_base = self.base.index.max(other.base.index);
         let shorter_end = self.last_index().min(other.last_index());
         if shorter_end < higher_base {
@@ -300,7 +305,7 @@ impl RaftLog {
         if self.term_at(higher_base) != other.term_at(higher_base) {
             return Some(higher_base);
         }
-        let from = higher_base.next();
+        let from = higher_base.max(agreed).next();
         for (mine, theirs) in self.iter_from(from).zip(other.iter_from(from)) {
             if mine != theirs {
                 return Some(mine.index);

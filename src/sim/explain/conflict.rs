@@ -30,6 +30,17 @@ impl<'a> Facts<'a> {
         is_beginning.then_some(Divergence { leader, absent, first, is_decided })
     }
 
+    /// [`RaftLog::first_difference`] for two servers. While Log Matching holds, it does not read their whole logs.
+    pub(crate) fn first_difference(&self, one: NodeView<'_>, other: NodeView<'_>) -> Option<Index> {
+        let (one, other) = (one.log(), other.log());
+        if !self.has_guarantees {
+            return one.first_difference(other);
+        }
+        let shorter_end = one.last_index().min(other.last_index());
+        let agreed = first_difference(one, other).map_or(shorter_end, Index::prev);
+        one.first_difference_after(other, agreed)
+    }
+
     /// The index from which a server's log conflicts with the committed entries.
     pub(crate) fn first_conflict(&self, node: NodeView<'_>) -> Option<Index> {
         let log = node.log();

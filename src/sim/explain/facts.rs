@@ -334,9 +334,9 @@ impl<'a> Facts<'a> {
         let transfer = leader.raft()?.transferring()?;
         let target = self.view.node(transfer.to)?;
         let last = leader.log().last_index();
-        let last_shared = last_shared_index(leader, target);
-        let status = if last_shared < last {
-            format!("lacks {}", entries(last_shared.next(), last))
+        let first_lacking = self.first_difference(leader, target).filter(|first| *first <= last);
+        let status = if let Some(first) = first_lacking {
+            format!("lacks {}", entries(first, last))
         } else if leader.progress(transfer.to).is_some_and(|progress| progress.holds_through(last))
         {
             "has its whole log".to_owned()
@@ -377,18 +377,6 @@ pub(super) fn makes_leader_stale(
     in_higher_term: Tally,
 ) -> bool {
     has_successor || (reached.is_enough() && in_higher_term.is_enough())
-}
-
-/// The last index at which a follower has the leader's entry; 0 if there is none.
-fn last_shared_index(leader: NodeView<'_>, follower: NodeView<'_>) -> Index {
-    let is_shared =
-        |index: &Index| match (leader.log().term_at(*index), follower.log().term_at(*index)) {
-            (Some(leader_term), Some(follower_term)) => leader_term == follower_term,
-            // One of the two has compacted this index, so terms cannot be compared; committed entries agree.
-            _ => *index <= follower.commit_index(),
-        };
-    let end = leader.log().last_index().min(follower.log().last_index());
-    (1..=end.0).rev().map(Index).find(is_shared).unwrap_or_default()
 }
 
 /// Whether a message acknowledges that its sender has `index` on disk.

@@ -145,10 +145,7 @@ fn check_same<'a>(
     let reference = reference.ok_or(Unmet::NoNode(selector))?;
     for node in nodes.iter().filter(|node| node.id() != reference.id()) {
         let is_equal = match state {
-            Same::Log => {
-                reference.log().last() == node.log().last()
-                    && reference.log().first_difference(node.log()).is_none()
-            }
+            Same::Log => reference.log().first_difference(node.log()).is_none(),
             Same::Kv => reference.store().agrees_with(node.store()),
         };
         require(is_equal, Unmet::Differ(state, reference.id(), node.id()))?;

@@ -206,7 +206,7 @@ fn given_cell(
         && view.shows().log_verdict
         && !view.ui.log_panes.has_hidden_answers()
         && committer
-            .first_difference(log)
+            .first_conflict_with(log)
             .is_some_and(|it| it <= index.min(committer.commit_index()));
     let mark = if is_committed { theme.committed_sign() } else { ' ' };
     Some(EntryCell { term, command, mark, is_conflict, fill, command_fill })

@@ -256,7 +256,7 @@ fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) 
     }
     let others = view.cluster.nodes().filter(|it| ![leader.id(), follower.id()].contains(&it.id()));
     let (same, different): (Vec<_>, Vec<_>) =
-        others.partition(|it| has_same_log(view, *it, leader));
+        others.partition(|it| view.facts.first_difference(*it, leader).is_none());
     let name = leader.id();
     for (servers, comparison) in [(same, "the same log as"), (different, "a different log from")] {
         if !servers.is_empty() {
@@ -266,12 +266,4 @@ fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) 
         }
     }
     sentences.join(" ")
-}
-
-/// By Log Matching, logs that end alike are equal. Their entries are compared only if a safety check has failed.
-fn has_same_log(view: &View<'_>, one: NodeView<'_>, other: NodeView<'_>) -> bool {
-    let is_safe = view.simulation.history().current_run().checker().is_safe();
-    let (one, other) = (one.log(), other.log());
-    let first = one.first_index().max(other.first_index());
-    one.last() == other.last() && (is_safe || one.iter_from(first).eq(other.iter_from(first)))
 }

@@ -2,7 +2,6 @@
 
 use super::repair::{FollowerRepair, Repair, describe_checks, indexes, ranges};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::RaftLog;
 use crate::raft::node::event::AppendDenial;
 use crate::raft::node::event::words::{entries, ticks};
 use crate::raft::node::{Event, Role, RuleName, Rules};
@@ -97,14 +96,6 @@ impl<'a> Start<'a> {
             .nodes()
             .filter(move |it| it.id() != leader.id() && leader.progress(it.id()).is_some())
     }
-}
-
-/// Compares the entries that both logs still hold, because after a lost disk, different logs can end alike.
-fn are_equal(left: &RaftLog, right: &RaftLog) -> bool {
-    let base = left.base().index.max(right.base().index);
-    let left_entries = left.iter().filter(|entry| entry.index > base);
-    let right_entries = right.iter().filter(|entry| entry.index > base);
-    left.last() == right.last() && left_entries.eq(right_entries)
 }
 
 /// Whether a filter matches any kind of message that a repair uses.
@@ -295,7 +286,8 @@ impl Observer {
             }
         } else if self.damaged().contains(server) {
             changes.push("cannot restart, because its disk is damaged".to_owned());
-        } else if !has_changed_log && are_equal(follower.log(), start.leader.log()) {
+        } else if !has_changed_log && follower.log().first_difference(start.leader.log()).is_none()
+        {
             changes.push(format!("needs no repair: its log equals {leader}'s"));
         } else {
             changes.push(self.describe_failure(follower, start));

@@ -254,7 +254,7 @@ impl Answers {
         let log = raft_log(self.logs.log(server))?;
         let (rejected, agrees_to) = find_match(&leader_log, &log, settings.backtrack);
         let (rejected_by_term, _) = find_match(&leader_log, &log, Backtrack::Term);
-        let difference = self.logs.log(leader).first_difference(self.logs.log(server));
+        let difference = self.logs.log(leader).first_conflict_with(self.logs.log(server));
         if difference.is_some_and(|index| index <= agrees_to) {
             return None;
         }

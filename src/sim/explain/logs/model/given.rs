@@ -384,7 +384,7 @@ impl GivenLog {
     }
 
     /// The first index at which both logs have an entry, but with different terms or different commands.
-    pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
+    pub(crate) fn first_conflict_with(&self, other: &Self) -> Option<Index> {
         self.ends().zip(&other.entries).find_map(|((end, own), other)| {
             let commands = own.command.as_ref().zip(other.command.as_ref());
             (own.term != other.term || commands.is_some_and(|(own, other)| own != other))
