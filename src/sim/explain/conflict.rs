@@ -24,7 +24,7 @@ impl<'a> Facts<'a> {
         leader: NodeView<'a>,
         absent: NodeView<'a>,
     ) -> Option<Divergence<'a>> {
-        let first = first_difference(leader.log(), absent.log())?;
+        let first = first_conflict_between(leader.log(), absent.log())?;
         let is_decided = self.is_committed(leader.log().entry(first)?);
         let is_beginning = leader.log().term_at(first.prev()) == absent.log().term_at(first.prev());
         is_beginning.then_some(Divergence { leader, absent, first, is_decided })
@@ -37,7 +37,7 @@ impl<'a> Facts<'a> {
             return one.first_difference(other);
         }
         let shorter_end = one.last_index().min(other.last_index());
-        let agreed = first_difference(one, other).map_or(shorter_end, Index::prev);
+        let agreed = first_conflict_between(one, other).map_or(shorter_end, Index::prev);
         one.first_difference_after(other, agreed)
     }
 
@@ -51,7 +51,7 @@ impl<'a> Facts<'a> {
 }
 
 /// The first index at which both logs have an entry, but with different terms.
-pub(crate) fn first_difference(one: &RaftLog, other: &RaftLog) -> Option<Index> {
+pub(crate) fn first_conflict_between(one: &RaftLog, other: &RaftLog) -> Option<Index> {
     let first = one.first_index().max(other.first_index());
     let last = one.last_index().min(other.last_index());
     first_failure(first, last, |index| one.term_at(index) == other.term_at(index))

@@ -6,7 +6,7 @@
 use crate::raft::node::Event;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::{Cause, Fact};
-use crate::sim::explain::conflict::first_difference;
+use crate::sim::explain::conflict::first_conflict_between;
 use crate::tui::state::{App, Scene};
 use crate::tui::view_model::View;
 use crate::tui::view_model::subject::FrameSubject;
@@ -109,7 +109,7 @@ fn is_over(scene: Scene, view: &View<'_>) -> bool {
             let follower = view.ui.scene.follower.and_then(|id| view.cluster.node(id));
             let has_conflict =
                 view.current_leader().zip(follower).is_some_and(|(leader, follower)| {
-                    first_difference(follower.log(), leader.log()).is_some()
+                    first_conflict_between(follower.log(), leader.log()).is_some()
                 });
             !has_conflict && view.server_in_repair().is_none() && !view.has_fresh_deletion()
         }

@@ -5,7 +5,7 @@
 use crate::raft::ids::{Index, Tick};
 use crate::raft::log::{Entry, Payload};
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::first_difference;
+use crate::sim::explain::conflict::first_conflict_between;
 use crate::tui::view_model::View;
 
 /// The most entries or requests that are searched for a command.
@@ -74,7 +74,8 @@ pub(super) fn conflict_start(
     if view.shows().viewpoint.is_some() {
         return None;
     }
-    let starts = [first_difference(node.log(), prevailing.log()), view.facts.first_conflict(node)];
+    let starts =
+        [first_conflict_between(node.log(), prevailing.log()), view.facts.first_conflict(node)];
     starts.into_iter().flatten().min()
 }
 

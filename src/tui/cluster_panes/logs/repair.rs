@@ -15,7 +15,7 @@ use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::explain::conflict::first_difference;
+use crate::sim::explain::conflict::first_conflict_between;
 use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
@@ -47,7 +47,8 @@ pub(super) fn outline(view: &View<'_>, pair: [NodeView<'_>; 2], all_logs: Outlin
     let [leader, follower] = pair;
     let follower_end = follower.log().last_index();
     let deleted = view.deletion(follower).map(|it| it.first.index..=it.last);
-    let conflict = first_difference(follower.log(), leader.log()).map(|first| first..=follower_end);
+    let conflict =
+        first_conflict_between(follower.log(), leader.log()).map(|first| first..=follower_end);
     let conflict = deleted.or(conflict);
     let compared = view.comparison().and_then(|it| it.marked_index(follower.id()));
     // In a deletion, the entries that are replaced matter more than the one that has matched.
@@ -226,7 +227,7 @@ fn commands_in_full(
     let deletion = view.deletion(follower);
     let first = deletion
         .map(|it| it.first.index)
-        .or_else(|| first_difference(follower.log(), leader.log()));
+        .or_else(|| first_conflict_between(follower.log(), leader.log()));
     let Some(first) = first else { return Vec::new() };
     let line = |(server, deletion): (NodeView<'_>, Option<Deletion<'_>>)| {
         let mut shown = table.grid.columns.iter().filter(|column| column.index >= first);
