@@ -175,7 +175,8 @@ impl LogNotes {
         if let Some(comparison) = view.comparison().filter(|_| style.kind != TableKind::Repair) {
             for verdict in comparison.verdicts(style.servers == ServerColumns::Variables) {
                 let server = verdict.follower;
-                let entry = comparison.marked_index(server);
+                // A pending note names matchIndex, so it must not point at prevLogIndex.
+                let entry = comparison.marked_index(server).filter(|_| !verdict.is_pending);
                 wanted.push(Note {
                     server,
                     kind: NoteKind::Verdict,

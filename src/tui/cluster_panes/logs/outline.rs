@@ -98,7 +98,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
         log_ends,
         cursor,
     };
-    match repair::pair(view).filter(|_| style.kind == TableKind::Repair) {
+    match view.repair_pair().filter(|_| style.kind == TableKind::Repair) {
         Some(pair) => repair::outline(view, pair, outline),
         None => outline,
     }

@@ -32,11 +32,6 @@ use std::ops::RangeInclusive;
 /// From this height on, a blank line follows the headline.
 const HEIGHT_FOR_MARGIN: u16 = 22;
 
-/// The leader and the follower that the picture is about. `None` if there are no such two, or they may not be shown.
-pub(super) fn pair<'a>(view: &View<'a>) -> Option<[NodeView<'a>; 2]> {
-    view.repair_pair()
-}
-
 /// The table leaves the last column free, for the pointer to a nextIndex after the end of the log.
 pub(crate) fn table_area(area: Rect) -> Rect {
     Rect { width: area.width.saturating_sub(1), ..area }
@@ -93,7 +88,7 @@ fn sent_entries(view: &View<'_>, leader: NodeView<'_>) -> Option<RangeInclusive<
 
 /// Draws the picture at the top of `area`, and returns its height, including a blank line below it.
 pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
-    let Some(pair) = pair(view) else {
+    let Some(pair) = view.repair_pair() else {
         let height = (2 + cells(view.server_rows())).min(area.height);
         super::draw_untitled(
             view,

@@ -6,7 +6,7 @@ use super::log_notes::LogNotes;
 use super::servers::{self, ServerColumns};
 use super::store_strip::StoreStrip;
 use super::style::{TableKind, TableStyle};
-use super::{deleted, entries, outline, repair};
+use super::{deleted, entries, outline};
 use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::{below_heading, split_left, split_top};
@@ -103,7 +103,7 @@ impl<'a> Table<'a> {
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
         let first_slot = (view.selected().id().slot() + 1).saturating_sub(row_count);
-        let nodes = match repair::pair(view).filter(|_| style.kind == TableKind::Repair) {
+        let nodes = match view.repair_pair().filter(|_| style.kind == TableKind::Repair) {
             Some(pair) => pair.to_vec(),
             None => view.cluster.nodes().skip(first_slot).take(row_count).collect(),
         };
