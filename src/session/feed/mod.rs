@@ -14,6 +14,7 @@ use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, Loss, MessageSummary};
+use crate::sim::explain::wording::names::message_name;
 use crate::sim::follow;
 use crate::sim::history::tree::Tree;
 use crate::sim::history::{BranchId, History};
@@ -62,11 +63,6 @@ struct SentMessage {
     term: Term,
     summary: MessageSummary,
     link: (NodeId, NodeId),
-}
-
-/// Identifies a message for a reader: `s1's vote request to s2`.
-pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> String {
-    format!("{from}'s {} to {to}", kind.name())
 }
 
 /// The name of the message that an event delayed or copied.

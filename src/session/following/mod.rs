@@ -297,7 +297,7 @@ impl Simulation {
         let mut explanation = explain_as(event, wording.by(actor));
         circumstances::add_context(&mut explanation, event, wording, self.feed(), self.view());
         if actor == Actor::RealServers
-            && let Some(text) = follow::news::describe_event(event)
+            && let Some(text) = crate::sim::explain::wording::processes::describe_event(event)
         {
             explanation.what.clone_from(&text);
             explanation.brief = text;

@@ -40,6 +40,7 @@ pub mod stores;
 pub(crate) mod topics;
 #[doc(hidden)]
 pub mod why;
+pub(crate) mod wording;
 
 use crate::raft::ids::NodeId;
 use crate::raft::log::HardState;

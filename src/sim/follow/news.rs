@@ -1,11 +1,12 @@
-//! Defines the updates that a window receives while it follows real server processes, and the wording of their events.
+//! Defines the updates that a window receives while it follows real server processes.
 
 use super::replayer::Stall;
 use crate::raft::ids::NodeId;
-use crate::sim::cluster::action::MessageFilter;
 use crate::sim::cluster::bounds::NEVER;
-use crate::sim::cluster::event::{CrashKind, Fact, Loss};
+use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{Action, ClusterEvent};
+
+pub use crate::sim::explain::wording::processes::because;
 
 /// The actions of server processes since the last poll, and the servers that are silent.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -26,35 +27,4 @@ pub struct News {
 pub fn is_unsynced(event: &ClusterEvent) -> bool {
     // In a replay, the sync of a write is scheduled `NEVER` ticks ahead.
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
-}
-
-/// Describes an event of a real server. Returns `None` if the usual wording for simulated servers applies.
-pub(crate) fn describe_event(event: &ClusterEvent) -> Option<String> {
-    Some(match event.fact {
-        Fact::Paused => "fell silent".to_owned(),
-        Fact::Resumed => "came back".to_owned(),
-        Fact::Losing(MessageFilter { link, .. }) => {
-            format!("{} has no connection to {}", link.from?, link.to?)
-        }
-        Fact::Keeping(Some(MessageFilter { link, .. })) => {
-            format!("{} connects to {}", link.from?, link.to?)
-        }
-        _ => return None,
-    })
-}
-
-/// Gives the reason for an event of a real server. Returns `None` if the usual reason for simulated servers applies.
-pub fn because(event: &ClusterEvent) -> Option<&'static str> {
-    Some(match event.fact {
-        Fact::Losing(_) => "it has not connected yet, or the connection has ended",
-        Fact::Lost { why: Loss::Rule, .. } => "that link has no connection",
-        Fact::Keeping(_) => "the handshake has succeeded",
-        Fact::Crashed { how: CrashKind::Plain } => {
-            "its process has ended; it keeps what was synced"
-        }
-        Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
-        Fact::Paused => "it has recorded nothing for some time: its process has ended or is paused",
-        Fact::Resumed => "it records its inputs again",
-        _ => return None,
-    })
 }

@@ -1,6 +1,5 @@
 //! The filter of the Why pane: which events of the feed get a row.
 
-use super::refusals::short_reason;
 use super::request_names::explain_with_request_names;
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::Wording;
@@ -9,6 +8,7 @@ use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::action::RequestTarget;
 use crate::sim::cluster::event::{EVENTS, Fact};
+use crate::sim::explain::wording::refusals::short_reason;
 use crate::sim::play::typed_server;
 use std::fmt;
 

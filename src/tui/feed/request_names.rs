@@ -1,11 +1,10 @@
 //! Names requests by their content instead of their number, for the Why pane and its filter.
 
 use crate::raft::node::event::words::{Sentence, Wording};
-use crate::raft::node::{ChangeKind, MemberChange};
 use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Fact, RequestId};
+use crate::sim::explain::wording::names::request_as_noun;
 use crate::sim::explain::{Explanation, explain_as};
 
 /// Escapes and shortens a key or a value.
@@ -41,23 +40,5 @@ pub(crate) fn request_name(
     match simulation.requests().iter().rfind(|record| record.id == request) {
         Some(record) => request_as_noun(&record.what, display),
         None => request.to_string(),
-    }
-}
-
-fn request_as_noun(request: &Request, display: FormatBytes) -> String {
-    match request {
-        Request::Set { key, value } => format!("{}={}", display(key), display(value)),
-        Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
-        Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
-            format!("the read of {}", display(key))
-        }
-        Request::Delete { key } => format!("the deletion of {}", display(key)),
-        Request::Transfer { to } => format!("the transfer to {to}"),
-        Request::Members(MemberChange { what: kind, node }) => match kind {
-            ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),
-            ChangeKind::Promote => format!("the request to promote {node}"),
-            ChangeKind::Remove => format!("the request to remove {node}"),
-        },
-        Request::Together(_) => event::request(request, display),
     }
 }

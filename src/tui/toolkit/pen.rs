@@ -6,6 +6,7 @@
 use super::glyphs::{char_width, glyphs, symbol_width};
 use super::theme::Theme;
 use crate::raft::text::visible;
+use crate::sim::explain::wording::names::cut_outside_numbers;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -250,18 +251,6 @@ pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
         }
     }
     text.len()
-}
-
-/// Truncates `text` to `len` bytes. If that would split a number such as `120`, `1.5` or `4-11`, drops the whole
-/// number, so that `120` is never shown as `12`. A run of digits that is too long for a number is cut like a word.
-pub(crate) fn cut_outside_numbers(text: &str, len: usize) -> &str {
-    const JOINERS: [char; 3] = ['.', '-', '/'];
-    let is_digit = |character: char| character.is_ascii_digit();
-    let (kept, dropped) = text.split_at(len);
-    let before_number =
-        kept.trim_end_matches(|character| is_digit(character) || JOINERS.contains(&character));
-    let splits_number = dropped.strip_prefix(JOINERS).unwrap_or(dropped).starts_with(is_digit);
-    if splits_number && len - before_number.len() < NUMBER_BYTES_MAX { before_number } else { kept }
 }
 
 /// The number of decimal digits.

@@ -2,10 +2,10 @@
 //!
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
-use super::words::{as_noun, entries, first_that_fits, payload_in_brief, sentence};
+use super::words::{entries, first_that_fits, sentence};
 use super::{ServerStatus, View};
 use crate::raft::ids::{Index, NodeId, Term, Tick};
-use crate::raft::log::{Entry, Payload, RaftLog};
+use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::Event;
 use crate::raft::text::join_with;
 use crate::session::Simulation;
@@ -13,6 +13,7 @@ use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::conflict::partition_point;
+use crate::sim::explain::wording::names::name_commands;
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
 
@@ -21,8 +22,6 @@ use std::cmp::Reverse;
 const FRESH_TICKS: u64 = 16;
 /// The most events that [`Deletion::is_latest_news`] searches. An older deletion is not news.
 const LATER_EVENTS_MAX: usize = 200;
-/// The most entries that are searched for commands to name.
-const ENTRIES_SEARCHED_MAX: usize = 64;
 /// The most commands that a short sentence names, and the most columns that they take with their indexes.
 const BRIEF_NAMES_MAX: usize = 4;
 const BRIEF_WIDTH_MAX: u16 = 40;
@@ -99,7 +98,7 @@ impl<'a> Deletion<'a> {
 
     /// Names up to `names_max` of the entries: `x=1, y=2 and 5 more`. Returns `None` if no client wrote any of them.
     pub(crate) fn commands(&self, names_max: usize) -> Option<String> {
-        name_commands(self.simulation, &self.removal.entries, self.first.index, names_max)
+        name_commands(self.simulation.setup(), &self.removal.entries, self.first.index, names_max)
     }
 
     /// `x=1 and y=2 (#2-3)`, or just the indexes.
@@ -156,39 +155,11 @@ impl<'a> Deletion<'a> {
 /// Describes the entries of a log from `first` on, briefly enough for a sentence: `x=1 and y=2 (#2-3)`, or just the indexes.
 pub(crate) fn describe_suffix(simulation: &Simulation, log: &RaftLog, first: Index) -> String {
     let range = entries(first, log.last_index());
-    let names =
-        (1..=BRIEF_NAMES_MAX).rev().filter_map(|max| name_commands(simulation, log, first, max));
+    let names = (1..=BRIEF_NAMES_MAX)
+        .rev()
+        .filter_map(|max| name_commands(simulation.setup(), log, first, max));
     let wordings = names.map(|names| format!("{names} ({range})")).chain([range.clone()]);
     first_that_fits(wordings, BRIEF_WIDTH_MAX)
-}
-
-/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any.
-fn name_commands(
-    simulation: &Simulation,
-    log: &RaftLog,
-    first: Index,
-    names_max: usize,
-) -> Option<String> {
-    let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
-    let mut named: Vec<_> =
-        searched.filter(|entry| !simulation.setup().has_placeholder_command(*entry)).collect();
-    if named.iter().all(|entry| entry.payload == Payload::Noop) {
-        return None;
-    }
-    if named.len() > names_max {
-        named.retain(|entry| entry.payload != Payload::Noop);
-        named.truncate(names_max);
-    }
-    let name = |entry: &Entry<'_>| match entry.payload {
-        Payload::Noop => "a no-op".to_owned(),
-        payload @ Payload::Command(_) => as_noun(payload_in_brief(payload)),
-    };
-    let mut names: Vec<_> = named.iter().map(name).collect();
-    let unnamed_count = log.last_index().above(first.prev()) - names.len() as u64;
-    if unnamed_count > 0 {
-        names.push(format!("{unnamed_count} more"));
-    }
-    Some(join_with("and", names))
 }
 
 fn is_action_or_election(event: &ClusterEvent) -> bool {

@@ -1,7 +1,8 @@
 //! Escapes keys and values, and shortens them to a width. An ellipsis marks every cut.
 
 use super::words;
-use crate::tui::toolkit::pen::{columns, cut_outside_numbers, fitting_len};
+use crate::sim::explain::wording::names::cut_outside_numbers;
+use crate::tui::toolkit::pen::{columns, fitting_len};
 use crate::tui::toolkit::theme::Theme;
 use std::ops::Range;
 

@@ -2,15 +2,13 @@
 
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::codec::DecodeError;
-use crate::raft::log::wire::{decode_command, members_of};
-use crate::raft::log::{Entry, LogPosition, Members, Payload};
+use crate::raft::log::{Entry, LogPosition};
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
-use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, visible};
+use crate::raft::text::visible;
 use crate::session::{RequestRecord, Simulation};
 use crate::sim::check::Invariant;
 use crate::sim::cluster::action::Request;
@@ -20,7 +18,7 @@ use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
 use crate::tui::feed::request_names::explain_with_request_names;
-use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
+use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::KeyBinding;
@@ -28,19 +26,9 @@ use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
-
-/// Escapes untrusted bytes and clips them to `chars_max` characters. Two dots mark a cut.
-pub(crate) fn clipped(bytes: &[u8], chars_max: usize) -> String {
-    match escaped_prefix(bytes, chars_max) {
-        (escaped, Some(end)) => format!("{}..", cut_outside_numbers(&escaped, end)),
-        (escaped, None) => escaped.into_owned(),
-    }
-}
-
-/// A store value. An empty one is shown as `""`.
-pub(crate) fn value(bytes: &[u8], chars_max: usize) -> String {
-    if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
-}
+pub(crate) use crate::sim::explain::wording::names::{
+    as_noun, clipped, clipped_for_line, payload, payload_in_brief, value,
+};
 
 /// The longest suffix of a text that fits into `width` columns.
 pub(crate) fn tail(text: &str, width: u16) -> &str {
@@ -102,41 +90,6 @@ pub(crate) fn request_in_brief(request: &Request) -> String {
         Some(command) => command.in_brief(clipped_for_line),
         None => self::request(request),
     }
-}
-
-/// Quotes a command that has a space, such as `del x`, so that it can serve as a noun in a sentence.
-pub(crate) fn as_noun(command: String) -> String {
-    if command.contains(' ') { format!("\"{command}\"") } else { command }
-}
-
-/// A key or a value, clipped for use within a line.
-pub(super) fn clipped_for_line(bytes: &[u8]) -> String {
-    value(bytes, TEXT_CHARS_MAX)
-}
-
-/// An entry's payload in words: `set x=7`, `del x`, `get x`, `no-op`.
-pub(crate) fn payload(payload: Payload<'_>) -> String {
-    describe_payload(payload, |command| command.in_words(clipped_for_line))
-        .unwrap_or_else(|error| format!("unreadable command ({error})"))
-}
-
-fn describe_payload(
-    payload: Payload<'_>,
-    describe_command: fn(Command<'_>) -> String,
-) -> Result<String, DecodeError> {
-    let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
-    if let Some(Members { voters, learners }) = members_of(bytes) {
-        let separator = if learners.is_empty() { "" } else { ", learners " };
-        return Ok(format!("members {}{separator}{}", voters.listed(), learners.listed()));
-    }
-    decode_command(bytes).map(describe_command)
-}
-
-/// An entry's payload in short form: `x=7`, `del x`, `no-op`.
-pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
-    const BRIEF_CHARS_MAX: usize = 16;
-    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
-        .unwrap_or_else(|_| "?".to_owned())
 }
 
 /// The singular and the plural of what a server collects: votes or pre-votes.

@@ -1,0 +1,128 @@
+//! Names requests, messages and entries by their contents. Clients' keys and values are escaped and clipped.
+
+use crate::raft::command::Command;
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::codec::DecodeError;
+use crate::raft::log::wire::{decode_command, members_of};
+use crate::raft::log::{Entry, Members, Payload, RaftLog};
+use crate::raft::node::{ChangeKind, MemberChange};
+use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with};
+use crate::raft::transport::MessageKind;
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::{Setup, event};
+
+/// The most entries that are searched for commands to name.
+const ENTRIES_SEARCHED_MAX: usize = 64;
+
+/// Truncates `text` to `len` bytes. If that would split a number such as `120`, `1.5` or `4-11`, drops the whole
+/// number, so that `120` is never shown as `12`. A run of digits that is too long for a number is cut like a word.
+pub(crate) fn cut_outside_numbers(text: &str, len: usize) -> &str {
+    const NUMBER_BYTES_MAX: usize = 24;
+    const JOINERS: [char; 3] = ['.', '-', '/'];
+    let is_digit = |character: char| character.is_ascii_digit();
+    let (kept, dropped) = text.split_at(len);
+    let before_number =
+        kept.trim_end_matches(|character| is_digit(character) || JOINERS.contains(&character));
+    let splits_number = dropped.strip_prefix(JOINERS).unwrap_or(dropped).starts_with(is_digit);
+    if splits_number && len - before_number.len() < NUMBER_BYTES_MAX { before_number } else { kept }
+}
+
+/// Escapes untrusted bytes and clips them to `chars_max` characters. Two dots mark a cut.
+pub(crate) fn clipped(bytes: &[u8], chars_max: usize) -> String {
+    match escaped_prefix(bytes, chars_max) {
+        (escaped, Some(end)) => format!("{}..", cut_outside_numbers(&escaped, end)),
+        (escaped, None) => escaped.into_owned(),
+    }
+}
+
+/// A store value. An empty one is shown as `""`.
+pub(crate) fn value(bytes: &[u8], chars_max: usize) -> String {
+    if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
+}
+
+/// A key or a value, clipped for use within a line.
+pub(crate) fn clipped_for_line(bytes: &[u8]) -> String {
+    value(bytes, TEXT_CHARS_MAX)
+}
+
+/// Quotes a command that has a space, such as `del x`, so that it can serve as a noun in a sentence.
+pub(crate) fn as_noun(command: String) -> String {
+    if command.contains(' ') { format!("\"{command}\"") } else { command }
+}
+
+/// An entry's payload in words: `set x=7`, `del x`, `get x`, `no-op`.
+pub(crate) fn payload(payload: Payload<'_>) -> String {
+    describe_payload(payload, |command| command.in_words(clipped_for_line))
+        .unwrap_or_else(|error| format!("unreadable command ({error})"))
+}
+
+fn describe_payload(
+    payload: Payload<'_>,
+    describe_command: fn(Command<'_>) -> String,
+) -> Result<String, DecodeError> {
+    let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
+    if let Some(Members { voters, learners }) = members_of(bytes) {
+        let separator = if learners.is_empty() { "" } else { ", learners " };
+        return Ok(format!("members {}{separator}{}", voters.listed(), learners.listed()));
+    }
+    decode_command(bytes).map(describe_command)
+}
+
+/// An entry's payload in short form: `x=7`, `del x`, `no-op`.
+pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
+    const BRIEF_CHARS_MAX: usize = 16;
+    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
+        .unwrap_or_else(|_| "?".to_owned())
+}
+
+pub(crate) fn request_as_noun(request: &Request, display: fn(&[u8]) -> String) -> String {
+    match request {
+        Request::Set { key, value } => format!("{}={}", display(key), display(value)),
+        Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
+        Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
+            format!("the read of {}", display(key))
+        }
+        Request::Delete { key } => format!("the deletion of {}", display(key)),
+        Request::Transfer { to } => format!("the transfer to {to}"),
+        Request::Members(MemberChange { what: kind, node }) => match kind {
+            ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),
+            ChangeKind::Promote => format!("the request to promote {node}"),
+            ChangeKind::Remove => format!("the request to remove {node}"),
+        },
+        Request::Together(_) => event::request(request, display),
+    }
+}
+
+/// Identifies a message for a reader: `s1's vote request to s2`.
+pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> String {
+    format!("{from}'s {} to {to}", kind.name())
+}
+
+/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any.
+pub(crate) fn name_commands(
+    setup: &Setup,
+    log: &RaftLog,
+    first: Index,
+    names_max: usize,
+) -> Option<String> {
+    let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
+    let mut named: Vec<_> =
+        searched.filter(|entry| !setup.has_placeholder_command(*entry)).collect();
+    if named.iter().all(|entry| entry.payload == Payload::Noop) {
+        return None;
+    }
+    if named.len() > names_max {
+        named.retain(|entry| entry.payload != Payload::Noop);
+        named.truncate(names_max);
+    }
+    let name = |entry: &Entry<'_>| match entry.payload {
+        Payload::Noop => "a no-op".to_owned(),
+        payload @ Payload::Command(_) => as_noun(payload_in_brief(payload)),
+    };
+    let mut names: Vec<_> = named.iter().map(name).collect();
+    let unnamed_count = log.last_index().above(first.prev()) - names.len() as u64;
+    if unnamed_count > 0 {
+        names.push(format!("{unnamed_count} more"));
+    }
+    Some(join_with("and", names))
+}
