@@ -279,20 +279,6 @@ impl Feed {
         (*event == id).then(|| name.clone())
     }
 
-    /// Names the message with this number, which an event has delayed or copied.
-    pub(crate) fn name_of_message(
-        &self,
-        event: &ClusterEvent,
-        number: MessageNumber,
-        view: ClusterView<'_>,
-    ) -> Option<String> {
-        // The feed does not know a message that was sent long before the event.
-        self.message_of(event.id).or_else(|| {
-            let envelope = &view.message_in_flight(number)?.envelope;
-            Some(message_name((envelope.from, envelope.to), envelope.message.kind()))
-        })
-    }
-
     pub fn newest(&self) -> Option<&ClusterEvent> {
         self.get(self.len().checked_sub(1)?)
     }

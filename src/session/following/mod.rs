@@ -11,21 +11,15 @@ use super::player::QueuedStatement;
 use super::simulation::{Simulation, StatementOutcome};
 use super::story::Story;
 use crate::raft::ids::Tick;
-use crate::raft::node::event::words::{Actor, Wording};
-use crate::session::why::circumstances;
+use crate::raft::node::event::words::Actor;
 use crate::sim::cluster::action::NodeAction;
-#[cfg(feature = "tui")]
-use crate::sim::cluster::event::reason_form::ReasonForm;
-use crate::sim::cluster::event::{Cause, EventId, since};
+use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::cluster::{Action, ClusterEvent};
-use crate::sim::explain::{Explanation, explain_as};
 use crate::sim::follow::{self, News, Stall};
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::Instruction;
 use kept_steps::{action_bytes, step_bytes_max};
 use std::collections::VecDeque;
-
-const BY_CHAOS: &str = "chaos caused it";
 
 /// The state of following server processes.
 #[derive(Clone, Debug, Default)]
@@ -245,64 +239,6 @@ impl Simulation {
         } else {
             Actor::Person
         }
-    }
-
-    /// Says why an event happened. Blames chaos or uses a reason specific to real servers if one applies, and otherwise
-    /// calls `reason` with the event's actor.
-    pub(crate) fn reason_for(
-        &self,
-        event: &ClusterEvent,
-        reason: impl FnOnce(Actor) -> String,
-    ) -> String {
-        if self.chaos_actions.is_explained_by_chaos(&self.history, event) {
-            return BY_CHAOS.to_owned();
-        }
-        let actor = self.actor(event);
-        if actor == Actor::RealServers
-            && let Some(recorded_reason) = follow::because(event)
-        {
-            return recorded_reason.to_owned();
-        }
-        reason(actor)
-    }
-
-    /// The form of the reason for an event that the user has caused. Any other event counts as having its own reason.
-    #[cfg(feature = "tui")]
-    pub(crate) fn form_of_user_reason(&self, event: &ClusterEvent) -> ReasonForm {
-        let is_by_user = event.cause == Cause::Hand
-            && event.off.is_none()
-            && matches!(self.actor(event), Actor::You | Actor::Person)
-            && !self.chaos_actions.is_explained_by_chaos(&self.history, event);
-        if is_by_user { event.fact.reason_form() } else { ReasonForm::Own }
-    }
-
-    /// Describes an event's immediate cause.
-    #[doc(hidden)]
-    pub fn cause_in_words(&self, event: &ClusterEvent) -> String {
-        if self.chaos_actions.origin(&self.history, event).is_some() {
-            return BY_CHAOS.to_owned();
-        }
-        self.reason_for(event, |actor| since(event.cause, actor))
-    }
-
-    /// Explains an event, attributing it to the user, a saved run or real servers as appropriate.
-    pub fn explain(&self, event: &ClusterEvent) -> Explanation {
-        self.explain_as(event, Wording::ONE)
-    }
-
-    /// Like [`Self::explain`], but with a choice of wording, such as the plural for several servers.
-    #[doc(hidden)]
-    pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
-        let actor = self.actor(event);
-        let mut explanation = explain_as(event, wording.by(actor));
-        circumstances::add_context(&mut explanation, event, wording, self.feed(), self.view());
-        if actor == Actor::RealServers
-            && let Some(text) = crate::sim::explain::wording::processes::describe_event(event)
-        {
-            explanation.what.clone_from(&text);
-            explanation.brief = text;
-        }
-        Explanation { because: self.reason_for(event, |_| explanation.because), ..explanation }
     }
 
     /// Replays up to `actions_max` queued actions, if the user is at the end of the recorded run. Returns any alarms.

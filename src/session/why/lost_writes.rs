@@ -15,9 +15,10 @@ use crate::session::feed::Feed;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Cause, ClusterEvent, Fact, Outcome, RequestId};
-use crate::sim::explain::explain;
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::why::{Answer, Reason};
+use crate::sim::explain::wording::explain_in;
+use crate::sim::explain::wording::removed::truncated_range;
 use crate::sim::history::History;
 use crate::sim::play::Run;
 
@@ -58,9 +59,8 @@ impl WriteHistory<'_> {
     /// A server's deletions, newest first, each with its first and last index.
     fn deletions(&self, node: NodeId) -> impl Iterator<Item = (&ClusterEvent, Index, Index)> {
         let events = self.feed.newest_first().filter(move |event| event.node == Some(node));
-        events.filter_map(|event| match event.fact {
-            Fact::Node(Event::Truncated { from, last, .. }) => Some((event, from, last)),
-            _ => None,
+        events.filter_map(|event| {
+            truncated_range(event, self.run()).map(|(from, last)| (event, from, last))
         })
     }
 
@@ -68,7 +68,7 @@ impl WriteHistory<'_> {
     /// Returns `None` if the feed has no deletion by this server.
     pub(crate) fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
         let (event, from, last) = self.deletions(node).next()?;
-        let explanation = explain(event);
+        let explanation = explain_in(self.run(), event);
         let range = entries(from, last);
         let text = format!("at tick {}: {}", event.tick, explanation.because);
         let mut answer = Answer {
@@ -154,7 +154,7 @@ impl WriteHistory<'_> {
     /// Says whether any entry that `event` deleted had been acknowledged to its client. The sentence has no full stop.
     /// Returns `None` if the event is not a deletion.
     pub(crate) fn acknowledgement_text(&self, event: &ClusterEvent) -> Option<String> {
-        let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
+        let (from, last) = truncated_range(event, self.run())?;
         if !self.has_replies {
             return None;
         }

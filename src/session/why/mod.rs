@@ -4,23 +4,26 @@
 //! [`crate::sim::explain::why`] produces the text of the answers.
 
 pub mod causes;
-pub(super) mod circumstances;
+mod circumstances;
 pub mod lost_writes;
 
 use super::feed::Feed;
 use super::simulation::Simulation;
 use crate::raft::ids::{Index, Term, Tick};
 use crate::raft::node::Event;
+use crate::raft::node::event::words::{Actor, Wording};
 use crate::raft::node::event::{CommitCause, words};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::action::{MessageAction, MessageChoice, Pick};
-use crate::sim::cluster::event::{Cause, Fact};
+use crate::sim::cluster::event::reason_form::ReasonForm;
+use crate::sim::cluster::event::{Cause, Fact, since};
 use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, PlanStatus};
+use crate::sim::explain::Explanation;
 use crate::sim::explain::election::Election;
-use crate::sim::explain::explain;
 use crate::sim::explain::facts::PastFaults;
 use crate::sim::explain::facts::{Committed, Facts};
-use crate::sim::explain::why::{Answer, EventHistory, Reason, WhyQuestion, answer};
+use crate::sim::explain::why::{Answer, EventHistory, Reason, WhyQuestion, answer_in};
+use crate::sim::explain::wording::{Circumstances, OnCopy, describe, explain_in, is_circumstance};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::print::statement_text;
 use crate::sim::play::run::Run;
@@ -36,6 +39,7 @@ pub const WHAT_IF_STEPS_MAX: usize = 100_000;
 /// How many events of a possible future are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
+const BY_CHAOS: &str = "chaos caused it";
 /// Predictions assume the play's settings, such as no election timers. Those settings are undone when the user acts.
 const PLAY_SETTINGS_CAVEAT: &str =
     "that holds only within the play: if you let time pass yourself, the servers act on their own";
@@ -80,6 +84,44 @@ impl Simulation {
         self.repeated_action().is_some_and(|(_, action_tick)| action_tick <= tick)
     }
 
+    /// The form of the reason for an event that the user has caused. Any other event counts as having its own reason.
+    pub(crate) fn form_of_user_reason(&self, event: &ClusterEvent) -> ReasonForm {
+        let is_by_user = event.cause == Cause::Hand
+            && event.off.is_none()
+            && matches!(self.actor(event), Actor::You | Actor::Person)
+            && self.external_reason(event).is_none();
+        if is_by_user { event.fact.reason_form() } else { ReasonForm::Own }
+    }
+
+    /// Describes an event's immediate cause.
+    #[doc(hidden)]
+    pub fn cause_in_words(&self, event: &ClusterEvent) -> String {
+        if self.chaos_actions.origin(&self.history, event).is_some() {
+            return BY_CHAOS.to_owned();
+        }
+        self.reason_for(event, |actor| since(event.cause, actor))
+    }
+
+    /// Calls `reason` with the event's actor, unless chaos or a server process supplies the reason.
+    pub(super) fn reason_for(
+        &self,
+        event: &ClusterEvent,
+        reason: impl FnOnce(Actor) -> String,
+    ) -> String {
+        self.external_reason(event).map_or_else(|| reason(self.actor(event)), str::to_owned)
+    }
+
+    /// Explains an event, attributing it to the user, a saved run or real servers as appropriate.
+    pub fn explain(&self, event: &ClusterEvent) -> Explanation {
+        self.explain_as(event, Wording::ONE)
+    }
+
+    /// Like [`Self::explain`], but with a choice of wording, such as the plural for several servers.
+    #[doc(hidden)]
+    pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
+        describe(event, self, wording).explanation
+    }
+
     /// Answers a question about the present.
     pub fn why(&self, question: WhyQuestion) -> Answer {
         self.why_from_facts(question, self.facts())
@@ -101,7 +143,7 @@ impl Simulation {
             }
             _ => None,
         };
-        let answer = answer(question, facts, self.feed());
+        let answer = answer_in(self, question, facts, self.feed());
         match ending {
             Some(ending) => answer.ending(&ending),
             None => answer,
@@ -111,6 +153,11 @@ impl Simulation {
     /// The events that a message would cause at its receiver if it arrived now. Runs on a copy.
     #[doc(hidden)]
     pub fn if_delivered(&self, number: MessageNumber) -> Vec<ClusterEvent> {
+        self.deliver_on_copy(number).0
+    }
+
+    /// Like [`Self::if_delivered`], but also returns the copy, which is needed to word the events.
+    pub(crate) fn deliver_on_copy(&self, number: MessageNumber) -> (Vec<ClusterEvent>, Run) {
         let message = MessageChoice::Number(number);
         let deliver = Action::Message(message, Pick::First, MessageAction::Deliver);
         let mut copy = self.history().current_run().clone();
@@ -122,7 +169,7 @@ impl Simulation {
         buffer.events.retain(|event| {
             event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
         });
-        buffer.events
+        (buffer.events, copy)
     }
 
     /// Parses a line, and answers [`Self::what_if`] for each of its statements.
@@ -171,10 +218,14 @@ impl Simulation {
                 .reasons
                 .push(Reason::plain("no election, commit, deletion or answer followed".to_owned()));
         }
+        let on_copy = OnCopy { run: self, events: &buffer.events, copy: copy.view() };
         for event in notable_events.take(WHAT_IF_EVENTS_MAX) {
             let ticks = event.tick.0.saturating_sub(before.view.now().0);
-            let text = format!("after {}: {}", words::ticks(ticks), event_text(event));
-            answer.reasons.push(Reason::of_event(&explain(event), text));
+            let explanation = explain_in(&on_copy, event);
+            let sentence = explanation.sentence();
+            let text =
+                format!("after {}: {sentence}: {}", words::ticks(ticks), explanation.because);
+            answer.reasons.push(Reason::of_event(&explanation, text));
         }
         answer.reasons.push(Reason::plain(format!(
             "now: {}; afterwards: {}",
@@ -183,12 +234,6 @@ impl Simulation {
         )));
         answer
     }
-}
-
-/// An event and its cause in words. The section of the paper is left out, since [`Reason`] has a field for it.
-fn event_text(event: &ClusterEvent) -> String {
-    let explanation = explain(event);
-    format!("{}: {}", explanation.sentence(), explanation.because)
 }
 
 /// Carries out a statement, within the limit on steps.
@@ -203,7 +248,7 @@ fn carry_out(
         if script.advance(copy, buffer)? == PlanStatus::Done {
             break;
         }
-        buffer.events.retain(is_worth_reporting);
+        buffer.events.retain(|event| is_worth_reporting(event) || is_circumstance(event));
     }
     Ok(())
 }

@@ -51,6 +51,13 @@ pub(crate) struct Removals {
     pub(crate) lost_snapshot: Option<(Index, Tick, EventId)>,
 }
 
+impl Removal {
+    /// Whether the entries were lost in a fault. Otherwise the server decided to delete them.
+    pub(crate) fn is_loss(&self) -> bool {
+        matches!(self.cause, RemovalCause::Unsynced | RemovalCause::DiskFault)
+    }
+}
+
 impl Removals {
     pub(crate) fn newest(&self) -> Option<&Removal> {
         self.latest.back().map(Arc::as_ref)

@@ -1,13 +1,11 @@
 //! Quorum counts for display: votes, copies, replies and reachable voters. Each is a [`Tally`] of one specific server.
 
-use super::Explanation;
 use super::claim::Claim;
 use super::facts::Facts;
-use crate::raft::ids::{Index, NodeSet, Term};
+use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Entry;
-use crate::raft::node::event::CommitHold;
-use crate::raft::node::{Event, RuleName, Tally};
-use crate::sim::cluster::{ClusterEvent, Fact, NodeView};
+use crate::raft::node::{RuleName, Tally};
+use crate::sim::cluster::NodeView;
 
 impl<'a> Facts<'a> {
     /// The votes that a server has, or that a leader won with; `None` while it is down.
@@ -104,22 +102,5 @@ impl<'a> Facts<'a> {
     /// Those of a server's voters that satisfy a predicate.
     fn tally_where(&self, node: NodeView<'_>, predicate: impl Fn(NodeView<'a>) -> bool) -> Tally {
         self.reach.tally(node.id()).of(self.servers_where(predicate))
-    }
-}
-
-impl Explanation {
-    /// Corrects the reason "too few copies" for an entry from before `leader_term`: more copies would not commit it
-    /// (Figure 8). The event does not carry the leader's term. Call this only if `commit-own-term-only` was on.
-    pub(crate) fn correct_for_leader_term(&mut self, event: &ClusterEvent, leader_term: Term) {
-        if let Fact::Node(Event::CommitHeld { index, term, why, .. }) = event.fact
-            && matches!(why, CommitHold::Minority { .. })
-            && term < leader_term
-            && event.off.is_none()
-        {
-            self.because = format!(
-                "#{index} is from term {term}, not from its own term {leader_term}, so even a majority of copies would not be enough"
-            );
-            self.rule = Some(RuleName::CommitOwnTermOnly.row());
-        }
     }
 }

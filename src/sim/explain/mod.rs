@@ -1,10 +1,8 @@
 //! Explanations: a sentence for every event, causal chains, and answers to "why" questions. Use it to tell a person
 //! what happened in a run, in the words of the window.
 //!
-//! An event's wording is next to its declaration, in [`crate::raft::node::event`] and
-//! [`crate::sim::cluster::event::fact`]. This module adds the rule, and says so if that rule is off. [`why`] answers
-//! questions about the current state from [`facts`]; [`causes`] traces an event back to its cause. [`lines`] has the
-//! machine-readable formats.
+//! [`wording`] puts an event into words. [`why`] answers questions about the current state from [`facts`]; [`causes`]
+//! traces an event back to its cause. [`lines`] has the machine-readable formats.
 //!
 //! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`facts`]. Whatever
 //! is shown is also reported as a value, a [`claim`], which the tests check.
@@ -43,11 +41,10 @@ pub mod why;
 pub(crate) mod wording;
 
 use crate::raft::ids::NodeId;
-use crate::raft::log::HardState;
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Sentence, Wording, compared_as};
+use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold};
-use crate::raft::node::rules::{Rule, RuleName};
+use crate::raft::node::rules::Rule;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
@@ -64,7 +61,7 @@ pub struct Explanation {
     pub who: Option<NodeId>,
     /// The predicate, or the whole sentence if there is no [`Self::who`]: `refuses to vote for s1`.
     pub what: String,
-    /// A shorter form of `what`: see [`Sentence::brief`].
+    /// A shorter form of `what`: see [`crate::raft::node::event::words::Sentence::brief`].
     pub brief: String,
     /// The deciding fact, with the values that were compared. It also names a disabled rule that would have changed the
     /// outcome: `although ..., because one-vote-per-term is off`, or `... while majority is off`.
@@ -113,7 +110,7 @@ impl Explanation {
             Fact::Node(Event::Commit {
                 by: CommitCause::Counted { term, current, .. }, ..
             }) => term == current,
-            // `correct_for_leader_term` changes the rule along with the reason.
+            // For an entry from an earlier term, both the rule and the reason are different.
             Fact::Node(Event::CommitHeld { why: CommitHold::Minority { .. }, .. }) => {
                 self.rule.map(|rule| rule.name) == event.rule()
             }
@@ -124,27 +121,6 @@ impl Explanation {
             // Only the singular says "needs".
             Fact::Node(Event::Compacted { .. }) => wording.plural.is_empty(),
             _ => false,
-        }
-    }
-
-    /// Adds to the reason for a vote whether that vote is new or repeated. The event does not say, and a new field
-    /// would break its public API. `before` is the voter's term and vote before the request arrived.
-    pub(crate) fn mention_earlier_vote(
-        &mut self,
-        event: &ClusterEvent,
-        before: HardState,
-        wording: Wording,
-    ) {
-        if let Fact::Node(Event::VoteGranted { to, term, mine, theirs }) = event.fact
-            && Some(to) != event.node
-            && event.off.is_none()
-        {
-            let vote = if before == (HardState { term, vote: Some(to) }) {
-                format!("{} had already voted for {to}", wording.it)
-            } else {
-                wording.of("it was free to vote", "they were free to vote").to_owned()
-            };
-            self.because = format!("{vote}, and {}", compared_as(to, theirs, mine, wording));
         }
     }
 }
@@ -184,31 +160,13 @@ impl fmt::Display for Explanation {
 
 /// Explains an event. Client data is escaped and truncated.
 ///
-/// It knows only the event. `Simulation::explain` also knows the run, and so can say that more copies would not commit an
-/// entry from an earlier term, or that a vote is repeated.
+/// It knows only the event. `Simulation::explain` also knows the run, and so can name the deleted entries, say that a
+/// vote is repeated, or say that more copies would not commit an entry from an earlier term.
 pub fn explain(event: &ClusterEvent) -> Explanation {
-    explain_as(event, Wording::ONE)
+    wording::explain_in(&(), event)
 }
 
 /// Like [`explain`], with a choice of wording: for several servers at once, or in full.
 pub fn explain_as(event: &ClusterEvent, wording: Wording) -> Explanation {
-    let Sentence { what, brief, because } =
-        event.fact.sentence_as(event.node, event.cause, wording);
-    let (has_although, because) = match event.off.map(RuleName::row) {
-        None => (false, because),
-        // The counted and required numbers already show the difference.
-        Some(Rule { name: RuleName::Majority | RuleName::AliveOrNot, word, .. }) => {
-            (false, format!("{because} while {word} is off"))
-        }
-        // A rule without an `although` clause of its own uses the event's reason.
-        Some(Rule { word, although: "", .. }) => {
-            (true, format!("although {because}, because {word} is off"))
-        }
-        Some(Rule { word, although, .. }) => {
-            (true, format!("although {although}, because {word} is off"))
-        }
-    };
-    let rule = event.rule().map(RuleName::row);
-    let off = event.off.is_some();
-    Explanation { who: event.node, what, brief, because, has_although, rule, off }
+    wording::describe(event, &(), wording).explanation
 }

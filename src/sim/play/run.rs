@@ -153,10 +153,17 @@ impl Run {
 
     /// Previews the events of the next step, on a clone of the cluster.
     pub fn look_ahead(&self, buffer: &mut EventBuffer) {
+        self.step_on_copy(buffer);
+    }
+
+    /// Like [`Self::look_ahead`], but returns the copy.
+    pub(crate) fn step_on_copy(&self, buffer: &mut EventBuffer) -> Cluster {
+        let mut copy = self.cluster.clone();
         if let Some(ActiveInstruction { plan, .. }) = &self.active {
             // Any error is reported when the step really runs.
-            let _ = plan.clone().advance(&mut self.cluster.clone(), buffer);
+            let _ = plan.clone().advance(&mut copy, buffer);
         }
+        copy
     }
 
     /// Returns the unfinished part of the current `tick` or `step` as a new action. Returns `None` in the middle of a

@@ -3,14 +3,18 @@
 //! A routine row is kept only while it is the newest row, so that every step shows something. A series of rejections is
 //! shown as one row, at the position of the newest rejection.
 
-use super::disk_write::DiskWrite;
 use super::recurrence::Extension;
 use super::rows::{FeedEvents, FeedRow, leaves_client};
 use crate::raft::node::Event;
 use crate::raft::node::event::CommitHold;
-use crate::session::Feed;
+use crate::raft::node::event::words::Wording;
+use crate::session::{Feed, Simulation};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::explain::wording::disk_write::DiskWrite;
+
+/// How many events before a write are searched for the same write on other servers.
+const SAME_WRITE_EVENTS_MAX: usize = 128;
 
 /// Removes routine rows and merges identical rejections. `newest` is the feed position of the last event shown.
 ///
@@ -18,7 +22,7 @@ use crate::sim::cluster::event::{EventId, Fact};
 /// than one. The latter explain why there are fewer rejections than Figure 2 would give.
 pub(super) fn condense(
     rows: &mut Vec<FeedRow>,
-    feed: &Feed,
+    simulation: &Simulation,
     events: &FeedEvents<'_>,
     newest: usize,
     pinned: Option<EventId>,
@@ -34,7 +38,7 @@ pub(super) fn condense(
         let is_routine_row = row.alarm.is_none()
             && (row.step_events(events).all(is_routine) || events.is_repeat(row));
         if is_routine_row && last_position(row) < newest {
-            return pinned.is_some_and(|pinned| has_event(row, feed, pinned));
+            return pinned.is_some_and(|pinned| has_event(row, simulation.feed(), pinned));
         }
         if row.count > 1 && (is_routine_row || row.step_events(events).all(is_rejection_or_delay)) {
             // Show the newest of the repeats instead of the oldest.
@@ -43,7 +47,7 @@ pub(super) fn condense(
             has_moved = true;
         }
         if is_routine_row && row.others.is_empty() {
-            row.others = DiskWrite::same_on_other_servers(feed, row.newest);
+            row.others = same_write_elsewhere(simulation, row.newest);
         }
         true
     });
@@ -147,4 +151,28 @@ fn is_same_rejection(row: &FeedRow, next_row: &FeedRow, events: &FeedEvents<'_>)
         && row.alarm.is_none()
         && next_row.alarm.is_none()
         && !row.has_other_server(next.node, events)
+}
+
+/// The feed positions at which other servers began the same write just before this one, in the same tick.
+fn same_write_elsewhere(simulation: &Simulation, position: usize) -> Vec<usize> {
+    let feed = simulation.feed();
+    let Some(event) = feed.get(position) else { return Vec::new() };
+    let Some(write) = DiskWrite::of(event, simulation, Wording::ONE) else { return Vec::new() };
+    let mut writers = vec![event.node];
+    let mut positions = Vec::new();
+    for earlier_position in (0..position).rev().take(SAME_WRITE_EVENTS_MAX) {
+        let Some(earlier) = feed.get(earlier_position) else { break };
+        // A crash or a manual sync may have ended an earlier write.
+        let leaves_writes_pending = matches!(earlier.fact, Fact::Node(_) | Fact::Written { .. });
+        if earlier.tick != event.tick || !leaves_writes_pending {
+            break;
+        }
+        let is_same =
+            DiskWrite::of(earlier, simulation, Wording::ONE).is_some_and(|other| other == write);
+        if is_same && !writers.contains(&earlier.node) {
+            writers.push(earlier.node);
+            positions.push(earlier_position);
+        }
+    }
+    positions
 }

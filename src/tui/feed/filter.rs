@@ -1,6 +1,5 @@
 //! The filter of the Why pane: which events of the feed get a row.
 
-use super::request_names::explain_with_request_names;
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::Wording;
 use crate::raft::text::visible_bytes;
@@ -8,7 +7,8 @@ use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::action::RequestTarget;
 use crate::sim::cluster::event::{EVENTS, Fact};
-use crate::sim::explain::wording::refusals::short_reason;
+use crate::sim::explain::wording::names::request_as_noun;
+use crate::sim::explain::wording::{Circumstances, describe};
 use crate::sim::play::typed_server;
 use std::fmt;
 
@@ -54,14 +54,17 @@ impl FeedFilter {
 /// Whether any wording of an event contains this text, ignoring case.
 pub(crate) fn mentions(event: &ClusterEvent, text: &str, simulation: &Simulation) -> bool {
     let has_text = |sentence: &str| contains_ignoring_case(sentence, text);
-    let is_request = matches!(event.fact, Fact::Asked { .. } | Fact::Answered { .. });
     let in_full = |bytes: &[u8]| visible_bytes(bytes).into_owned();
-    has_text(&simulation.explain(event).to_string())
-        || (is_request
-            && has_text(
-                &explain_with_request_names(simulation, event, Wording::ONE, in_full).sentence(),
-            ))
-        || short_reason(event, Wording::ONE).is_some_and(|reason| has_text(&reason.text))
+    // The sentence clips a request, and may leave out its number.
+    if let Fact::Asked { request, .. } | Fact::Answered { request, .. } = event.fact
+        && let Some(content) = simulation.request(request)
+        && has_text(&format!("{} {request}", request_as_noun(content, in_full)))
+    {
+        return true;
+    }
+    let description = describe(event, simulation, Wording::ONE);
+    has_text(&description.explanation.to_string())
+        || description.refusal.is_some_and(|reason| has_text(&reason.text))
 }
 
 pub(crate) fn contains_ignoring_case(text: &str, part: &str) -> bool {

@@ -5,11 +5,9 @@
 //! the events. A row's sentence is in [`step_words`](crate::tui::view_model::step_words).
 
 pub(crate) mod digest;
-pub(crate) mod disk_write;
 pub(crate) mod filter;
 pub(crate) mod recurrence;
 pub(crate) mod refusals;
 pub(crate) mod rejections;
-pub(crate) mod request_names;
 pub(crate) mod rows;
 pub(crate) mod transition;

@@ -20,6 +20,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss, Outcome};
 use crate::sim::explain::mentions::sender;
+use crate::sim::explain::wording::are_in_same_step;
 use std::mem::discriminant;
 
 /// The most rows that may separate similar events that are folded into one row.
@@ -170,7 +171,7 @@ fn rows_from(
     let mut rows = builder.rows;
     merge_last(&mut rows, &events);
     if is_unfiltered {
-        condense(&mut rows, feed, &events, newest_shown, pinned);
+        condense(&mut rows, simulation, &events, newest_shown, pinned);
     }
     if let Some(walked) = walked {
         insert_walked(&mut rows, feed, walked);
@@ -438,11 +439,6 @@ impl FeedRow {
             && !ends_row(last)
             && !starts_row(next)
     }
-}
-
-/// Whether two events happened on the same server in the same tick, for the same cause.
-pub(super) fn are_in_same_step(a: &ClusterEvent, b: &ClusterEvent) -> bool {
-    a.tick == b.tick && a.node == b.node && a.cause == b.cause
 }
 
 /// Whether the event must be the first in its row.

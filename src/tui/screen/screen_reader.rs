@@ -1,7 +1,6 @@
 //! The text that a screen reader speaks for a frame.
 
 use super::welcome;
-use crate::sim::explain::explain;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::View;
 
@@ -27,5 +26,5 @@ pub(crate) fn text_of_panes(view: &View<'_>) -> Option<String> {
         return None;
     }
     let event = view.selected_event()?;
-    Some(format!("tick {}: {}", view.cluster.now(), explain(event).sentence()))
+    Some(format!("tick {}: {}", view.cluster.now(), view.simulation.explain(event).sentence()))
 }

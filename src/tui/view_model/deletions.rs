@@ -4,7 +4,7 @@
 
 use super::words::{entries, first_that_fits, sentence};
 use super::{ServerStatus, View};
-use crate::raft::ids::{Index, NodeId, Term, Tick};
+use crate::raft::ids::{Index, NodeId, Tick};
 use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::Event;
 use crate::raft::text::join_with;
@@ -12,8 +12,8 @@ use crate::session::Simulation;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::cluster::{ClusterEvent, NodeView};
-use crate::sim::explain::conflict::partition_point;
 use crate::sim::explain::wording::names::name_commands;
+use crate::sim::explain::wording::removed::first_gone;
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
 
@@ -45,21 +45,8 @@ impl<'a> Deletion<'a> {
 
     /// Returns `None` if a snapshot covers all of the removed entries, because that is only compaction.
     fn new(simulation: &'a Simulation, server: NodeId, removal: &'a Removal) -> Option<Self> {
-        let log = &removal.entries;
-        let mut first = log.first_index();
-        if let RemovalCause::Snapshot(covered) = removal.cause {
-            // The committed entries are a prefix of the log, so a binary search finds their end.
-            let checker = simulation.history().current_run().checker();
-            let may_be_committed = |index| {
-                log.entry(Index(index)).and_then(|it| checker.is_committed(it.position()))
-                    != Some(false)
-            };
-            first = Index(partition_point(
-                first.0..covered.min(log.last_index()).next().0,
-                may_be_committed,
-            ));
-        }
-        Some(Self { server, first: log.entry(first)?, last: log.last_index(), simulation, removal })
+        let first = first_gone(removal, simulation)?;
+        Some(Self { server, first, last: removal.entries.last_index(), simulation, removal })
     }
 
     pub(crate) fn entry(&self, index: Index) -> Option<Entry<'a>> {
@@ -75,9 +62,8 @@ impl<'a> Deletion<'a> {
         self.first.index == self.last
     }
 
-    /// Whether the entries were lost in a fault. Otherwise the server decided to delete them.
     pub(crate) fn is_loss(&self) -> bool {
-        matches!(self.removal.cause, RemovalCause::Unsynced | RemovalCause::DiskFault)
+        self.removal.is_loss()
     }
 
     /// `deleted` or `lost`.
@@ -88,12 +74,6 @@ impl<'a> Deletion<'a> {
     /// `#2` or `#2-4`.
     pub(crate) fn range(&self) -> String {
         entries(self.first.index, self.last)
-    }
-
-    /// The term of the entries, if they all have the same one.
-    pub(crate) fn only_term(&self) -> Option<Term> {
-        let term = self.first.term;
-        if self.removal.entries.last().term == term { Some(term) } else { None }
     }
 
     /// Names up to `names_max` of the entries: `x=1, y=2 and 5 more`. Returns `None` if no client wrote any of them.

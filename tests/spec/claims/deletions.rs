@@ -3,7 +3,8 @@
 use super::super::state::Verdict;
 use super::pane_text::numbers;
 use super::truth::Truth;
-use granary::cluster::Fact;
+use granary::cluster::{ClusterEvent, Fact};
+use granary::history::Moment;
 use granary::ids::{Index, NodeId};
 use granary::log::{LogPosition, RaftLog};
 use granary::node::Event;
@@ -78,6 +79,25 @@ pub fn split_off_past(text: &str) -> (&str, &str) {
     }
 }
 
+/// The entries that the event's server had before the event's step, and lacks after it.
+fn removed_by(event: &ClusterEvent, simulation: &Simulation, truth: &Truth) -> Vec<LogPosition> {
+    let history = simulation.history();
+    let run_at = |steps| history.run_at(Moment { steps, ..history.here() }).expect("it is past");
+    let all_steps: Vec<_> = (0..=history.here().steps).collect();
+    let steps = all_steps.partition_point(|it| run_at(*it).view().last_event() < event.id) as u64;
+    let [before, after] = [steps - 1, steps].map(|steps| {
+        let server = event.node.expect("a server deletes");
+        run_at(steps).view().node(server).expect("it exists").log().clone()
+    });
+    let positions = before.iter().map(|entry| LogPosition { index: entry.index, term: entry.term });
+    // A snapshot in the same step leaves only the committed log to compare with.
+    let is_removed = |it: &LogPosition| match after.term_at(it.index) {
+        None if it.index < after.base().index => !truth.is_committed(*it),
+        term => term != Some(it.term),
+    };
+    positions.filter(is_removed).collect()
+}
+
 /// Judges the first deletion that a text reports. `None` if it reports none.
 pub fn check_past(text: &str, simulation: &Simulation, truth: &Truth) -> Option<Verdict> {
     let (servers, rest) = text.split_once(" deleted ").or_else(|| text.split_once(" lost "))?;
@@ -85,16 +105,19 @@ pub fn check_past(text: &str, simulation: &Simulation, truth: &Truth) -> Option<
     let entries = Described::read(entries);
     let check_server = |server| {
         let mut own = simulation.feed().newest_first().filter(|it| it.node == Some(NodeId(server)));
-        let is_cause = |fact: &Fact| match *fact {
-            Fact::Node(Event::Truncated { from, last, mine, .. }) => {
-                let is_committed = truth.is_committed(LogPosition { index: from, term: mine });
-                (from.0, last.0) == (entries.first, entries.last)
-                    && !(is_committed && reason.contains("never committed"))
+        let is_cause = |event: &ClusterEvent| match event.fact {
+            Fact::Node(Event::Truncated { .. }) => {
+                let removed = removed_by(event, simulation, truth);
+                let range = removed.first().zip(removed.last());
+                range.is_some_and(|(first, last)| {
+                    (first.index.0, last.index.0) == (entries.first, entries.last)
+                        && !(truth.is_committed(*first) && reason.contains("never committed"))
+                })
             }
             Fact::Node(Event::Installed { .. }) => reason.is_empty() || reason.contains("snapshot"),
-            _ => fact.is_crash() && text.contains(" lost "),
+            _ => event.fact.is_crash() && text.contains(" lost "),
         };
-        demand!(own.any(|event| is_cause(&event.fact)), "s{server} has not lost these entries");
+        demand!(own.any(is_cause), "s{server} has not lost these entries");
         Ok(())
     };
     Some(numbers(servers).into_iter().try_for_each(check_server))

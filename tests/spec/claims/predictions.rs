@@ -45,10 +45,33 @@ pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Judge
     }
     happened.extend(run_action(&mut copy, &Action::Tick(after)));
     let is_it = |event: &ClusterEvent| {
-        event.tick.0 == view.now().0 + after && explain(event).sentence() == sentence
+        event.tick.0 == view.now().0 + after && is_worded_as(event, sentence, run)
     };
     demand!(happened.iter().any(is_it), "it does not happen");
     Ok(Judged)
+}
+
+/// Whether a sentence reports an event. It may name a request by its content, and an entry by its sender.
+fn is_worded_as(event: &ClusterEvent, sentence: &str, run: &Run) -> bool {
+    let plain = explain(event).sentence();
+    let is_named = match event.fact {
+        Fact::Answered { request, .. } => {
+            let (start, end) = plain.split_once(&request.to_string()).expect("it has the number");
+            let name = sentence.strip_prefix(start).and_then(|rest| rest.strip_suffix(end));
+            let record = run.requests().iter().find(|record| record.id == request);
+            name.zip(record).is_some_and(|(name, record)| {
+                let content = name.rsplit(' ').next().unwrap_or_default().trim_end_matches('.');
+                granary::cluster::event::asked_to(&record.what)
+                    .replace('"', "")
+                    .contains(&content.replace('"', ""))
+            })
+        }
+        Fact::Node(granary::node::Event::Taken { from, .. }) => {
+            format!("{} from {from}", sentence.replace(&format!("{from}'s "), "")) == plain
+        }
+        _ => false,
+    };
+    is_named || plain == sentence
 }
 
 pub fn is_quiet(run: &Run, ticks: u64) -> Judgement {

@@ -1,5 +1,6 @@
 //! The RPC that Now shows while the user steps, and that the details show for a past delivery.
 
+mod predictions;
 mod random;
 
 use crate::support::window::TestWindow;

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 const STEPS: usize = 150;
 const JUMP: &str = "nextIndex jumped";
 /// Every second run has one of these rules off.
-const RULES: [&str; 12] = [
+pub(super) const RULES: [&str; 12] = [
     "stale-term-refused",
     "entries-follow-match",
     "conflict-replaced",
@@ -271,11 +271,11 @@ fn numbers_at(mut text: &str, pattern: &str) -> Option<Vec<u64>> {
     Some(numbers)
 }
 
-fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
+pub(super) fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
     choices[usize::try_from(rng.range(1..=choices.len() as u64)).expect("it is small") - 1]
 }
 
-fn random_header(seed: usize, nodes: u64, rng: &mut SeededRng) -> String {
+pub(super) fn random_header(seed: usize, nodes: u64, rng: &mut SeededRng) -> String {
     let mut lines = vec![format!("cluster {nodes}; seed {seed}")];
     for setting in [
         "pipeline off",
@@ -301,7 +301,7 @@ fn random_header(seed: usize, nodes: u64, rng: &mut SeededRng) -> String {
     lines.join("\n")
 }
 
-fn run(window: &mut TestWindow, line: &str) {
+pub(super) fn run(window: &mut TestWindow, line: &str) {
     window.app.simulation.queue_line(line).expect("it is a statement");
     window.app.simulation.run_until_idle();
 }

@@ -70,11 +70,12 @@ fn the_footer_predicts_no_vote_just_before_chaos_acts() {
 #[test]
 fn no_reply_is_promised_before_a_recorded_crash() {
     let mut window = after(2, "set sync 3; elect s1; tick 4");
-    window
-        .sees("cannot reply before")
-        .keys("2 x s b")
-        .sees("cannot reply before")
-        .misses("will reply");
+    let bound = "and cannot reply before that write finishes, which is due at tick 7";
+    window.sees(bound).keys("2 x s b").sees(bound);
+    // The recorded crash comes first, so a promise of a reply would have been false.
+    window.keys("s s s s s");
+    assert!(window.view().node(NodeId(2)).is_some_and(|node| !node.is_up()));
+    assert_eq!(window.view().leader(), None);
 }
 
 #[test]

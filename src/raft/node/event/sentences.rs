@@ -62,9 +62,11 @@ impl Event {
                 let because = format!("{it} had voted for no other server, and {logs}");
                 sentence(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
-            Self::VoteDenied { to, term, why } => {
-                sentence(format!("refuse{s} to vote for {to}"), why.clause(to, term, wording))
-            }
+            Self::VoteDenied { to, term, why } => Sentence {
+                what: format!("refuse{s} to vote for {to}"),
+                brief: format!("refuse{s} {to}"),
+                because: why.clause(to, term, wording),
+            },
             Self::VoteCounted { from, term, votes, needed, .. }
                 if Quorum::of_size(needed).is_exceeded_by(votes.len()) =>
             {
@@ -236,7 +238,8 @@ impl Event {
                 sentence(format!("commit{s} {}", wording.entries(from.next(), to)), by.clause(to))
             }
             Self::CommitHeld { index, term, holders, why } => sentence(
-                format!("cannot commit {} yet", wording.entries(index, index)),
+                // The entry may be committed already, without the leader knowing it.
+                format!("cannot advance {its} commitIndex yet"),
                 why.clause(index, term, holders),
             ),
             Self::Applied { first, last } => sentence(

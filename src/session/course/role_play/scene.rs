@@ -10,7 +10,9 @@ use crate::raft::transport::{
 };
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::{Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::explain::Explanation;
+use crate::sim::explain::wording::{OnCopy, explain_in};
 use crate::sim::play::Run;
 
 #[doc(hidden)]
@@ -28,6 +30,9 @@ pub struct StepPreview<'a> {
     pub after_rejection: bool,
     /// What the server does, in order.
     events: Vec<ClusterEvent>,
+    run: &'a Run,
+    /// The copy on which the step has run.
+    copy: Cluster,
 }
 
 impl<'a> StepPreview<'a> {
@@ -38,7 +43,7 @@ impl<'a> StepPreview<'a> {
         let me = cluster.node(server)?;
         let raft = me.raft()?;
         let mut buffer = EventBuffer::default();
-        run.look_ahead(&mut buffer);
+        let copy = run.step_on_copy(&mut buffer);
         let mut events = buffer.events;
         events.retain(|event| event.node == Some(server));
         let deviates_from_raft = events.iter().any(|event| event.off.is_some());
@@ -50,7 +55,11 @@ impl<'a> StepPreview<'a> {
             _ => None,
         });
         let flight = number.and_then(|number| cluster.message_in_flight(number));
-        Some(Self { cluster, me, raft, flight, after_rejection, events })
+        Some(Self { cluster, me, raft, flight, after_rejection, events, run, copy })
+    }
+
+    pub(super) fn explain(&self, event: &ClusterEvent) -> Explanation {
+        explain_in(&OnCopy { run: self.run, events: &self.events, copy: self.copy.view() }, event)
     }
 
     /// The server's event of this kind.

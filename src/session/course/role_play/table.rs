@@ -15,14 +15,12 @@ use crate::raft::node::event::EventKind::{
     RequestIgnored, SnapshotIgnored, SnapshotSent, SteppedDown, Taken, Truncated, VoteCounted,
     VoteDenied, VoteGranted,
 };
-use crate::raft::node::event::Wording;
 use crate::raft::node::event::words::ticks;
 use crate::raft::node::rules::prevote::LeaderContact;
 use crate::raft::node::{Event, Role, RuleName};
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Fact, asked_to};
-use crate::sim::explain::explain;
 
 /// One kind of question.
 pub struct QuestionRow {
@@ -254,12 +252,7 @@ impl QuestionRow {
     /// Explains what the server does and why, in the standard wording of the deciding event.
     pub fn reason(&self, step: &StepPreview<'_>) -> String {
         let Some(deciding_event) = (self.decided_by)(step) else { return String::new() };
-        let mut explanation = explain(deciding_event);
-        if step.cluster.rules().is_on(RuleName::CommitOwnTermOnly) {
-            explanation.correct_for_leader_term(deciding_event, step.me.hard_state().term);
-        }
-        explanation.mention_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
-        let mut sentences = vec![format!("{explanation}.")];
+        let mut sentences = vec![format!("{}.", step.explain(deciding_event))];
         if matches!(deciding_event.fact, Fact::Node(Event::Appended { .. })) {
             // The event's explanation does not say when the client is answered, so quote that rule.
             let rule = RuleName::AnswerWhenCommitted.row();
@@ -267,7 +260,7 @@ impl QuestionRow {
         }
         for event in SIDE_EFFECTS.into_iter().filter_map(|kind| step.event(kind)) {
             if event.id != deciding_event.id {
-                sentences.push(format!("{}.", explain(event)));
+                sentences.push(format!("{}.", step.explain(event)));
             }
         }
         sentences.join(" ")

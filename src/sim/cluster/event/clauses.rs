@@ -103,7 +103,13 @@ const NO_SUCH_KEY: &str = "(no such key)";
 /// The sentence's subject is the answering server, or the request itself if there was no leader to ask.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     let answers_with = |answer: &str, because: &str| {
-        sentence(format!("answers {id}"), because).and(&format!("with {answer}"))
+        match outcome {
+            // The result of a read belongs in the brief form too.
+            Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. } => {
+                sentence(format!("answers {id} with {answer}"), because)
+            }
+            _ => sentence(format!("answers {id}"), because).and(&format!("with {answer}")),
+        }
     };
     match outcome {
         Outcome::Ok => answers_with("ok", "its entry is committed and applied"),

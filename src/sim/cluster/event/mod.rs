@@ -46,6 +46,12 @@ pub struct ClusterEvent {
 }
 
 impl ClusterEvent {
+    /// An event without a place in a run, for wording a fact of which there is no record.
+    pub(crate) fn unrecorded(fact: Fact) -> Self {
+        let id = EventId(u64::MAX);
+        Self { id, tick: Tick(0), node: None, life: 0, cause: Cause::Tick, off: None, fact }
+    }
+
     /// The Raft rule that governs this event, even if it is off; `None` if no rule does.
     pub fn rule(&self) -> Option<RuleName> {
         self.off.or_else(|| self.fact.rule(self.node))

@@ -60,7 +60,7 @@ impl LostRpc {
             },
         ];
         if let Some(event) = step.events.iter().find(|event| self.is_lost_in(event)) {
-            let text = format!("lost {}", (step.explain)(event).reason());
+            let text = format!("lost {}", step.explain(event).reason());
             rows.push(RpcRow::new(Importance::Decisive, text).warning());
         }
         if step.may_predict

@@ -8,6 +8,7 @@ use crate::raft::node::event::words::{self, nodes};
 use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
 use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::explain::wording::loss_reason;
 
 /// A longer list of terms is shortened to the first and the last.
 const TERMS_WIDTH_MAX: usize = 24;
@@ -170,7 +171,7 @@ pub(super) fn sent_rows(
             let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
             rows.push(RpcRow { fields: arguments(term, summary, None), ..row });
             rows.extend(delivery.and_then(|delivery| hints::hint_row(delivery, summary)));
-            if let Some(clause) = fate_clause(fate, sender, receiver) {
+            if let Some(clause) = fate_clause(step, fate, sender, receiver) {
                 rows.push(RpcRow::new(Importance::Decisive, format!("the reply {clause}")));
             }
         } else if let Some((_, receivers)) = broadcasts.iter_mut().find(|(it, _)| *it == key) {
@@ -181,7 +182,7 @@ pub(super) fn sent_rows(
     }
     for ((name, fate), receivers) in broadcasts {
         let names = nodes(receivers);
-        let text = match fate_clause(fate, sender, receivers) {
+        let text = match fate_clause(step, fate, sender, receivers) {
             Some(clause) => format!("{name} to {names} {clause}"),
             None => format!("{sender} sends {name} to {names}"),
         };
@@ -190,11 +191,20 @@ pub(super) fn sent_rows(
     rows
 }
 
-fn fate_clause(fate: Fate, sender: NodeId, receivers: NodeSet) -> Option<String> {
+fn fate_clause(
+    step: ObservedStep<'_>,
+    fate: Fate,
+    sender: NodeId,
+    receivers: NodeSet,
+) -> Option<String> {
     match fate {
         Fate::InFlight => None,
         Fate::WaitsForDisk => Some(format!("waits for {sender}'s disk")),
-        Fate::Lost(why) => Some(format!("is lost: {}", why.clause(sender, receivers))),
+        Fate::Lost(loss) => {
+            let mut events = step.events.iter();
+            let event = events.find(|it| matches!(it.fact, Fact::Lost { from, why, .. } if (from, why) == (sender, loss)))?;
+            Some(format!("is lost: {}", loss_reason(event, step.run, receivers)))
+        }
     }
 }
 

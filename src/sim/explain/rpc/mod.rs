@@ -11,6 +11,7 @@ mod replies;
 mod requests;
 mod row;
 
+use super::wording::{Circumstances, explain_in};
 use super::{Explanation, has_obvious_reason};
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::{AppendDenial, StepDown};
@@ -71,8 +72,7 @@ pub(crate) struct ObservedStep<'a> {
     pub(crate) after: ClusterView<'a>,
     /// The events of the earlier step that put the delivered message in flight, if they are known.
     pub(crate) sending: &'a [ClusterEvent],
-    /// Explains an event. The caller supplies this, because the wording depends on who is controlling the cluster.
-    pub(crate) explain: &'a dyn Fn(&ClusterEvent) -> Explanation,
+    pub(crate) run: &'a dyn Circumstances,
     /// Whether the report may say what happens if only time passes after the step.
     pub(crate) may_predict: bool,
 }
@@ -151,12 +151,16 @@ impl<'a> ObservedStep<'a> {
         rows
     }
 
+    fn explain(self, event: &ClusterEvent) -> Explanation {
+        explain_in(self.run, event)
+    }
+
     fn sentence_row(self, event: &ClusterEvent, importance: Importance) -> RpcRow {
-        RpcRow::new(importance, (self.explain)(event).sentence())
+        RpcRow::new(importance, self.explain(event).sentence())
     }
 
     fn reason_row(self, event: &ClusterEvent) -> RpcRow {
-        RpcRow::new(Importance::Detail, (self.explain)(event).reason())
+        RpcRow::new(Importance::Detail, self.explain(event).reason())
     }
 }
 

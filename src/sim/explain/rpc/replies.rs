@@ -76,7 +76,7 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
             rows.extend(hints::jump_row(delivery));
         }
         Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
-            rows.push(RpcRow::new(Decisive, (step.explain)(verdict_event).because));
+            rows.push(RpcRow::new(Decisive, step.explain(verdict_event).because));
         }
         Event::SnapshotSent { .. } => rows.push(step.sentence_row(verdict_event, Decisive)),
         _ => return None,
@@ -109,7 +109,7 @@ fn next_and_match(leader: NodeView<'_>, member: NodeId) -> Option<(Index, Index)
 }
 
 fn explanation_row(delivery: &Delivery<'_>, event: &ClusterEvent) -> RpcRow {
-    let explanation = (delivery.step.explain)(event);
+    let explanation = delivery.step.explain(event);
     RpcRow::new(Detail, format!("{} {}", explanation.sentence(), explanation.reason()))
 }
 

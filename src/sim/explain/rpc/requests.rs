@@ -8,10 +8,11 @@ use super::Importance::{Change, Decisive, Detail, Routine};
 use super::{Delivery, RpcRow};
 use crate::raft::ids::Index;
 use crate::raft::log::LogPosition;
+use crate::raft::node::Event;
 use crate::raft::node::event::words::{compared, entries, place};
 use crate::raft::node::event::{AppendDenial, VoteDenial};
-use crate::raft::node::{Event, RuleName};
 use crate::raft::transport::AppendEntries;
+use crate::sim::explain::wording::removed::truncated_range;
 
 /// Describes how the receiver handled an append. Returns `None` if it ignored the request.
 pub(super) fn append_entries(
@@ -104,19 +105,15 @@ fn passed_log_check(delivery: &Delivery<'_>, prev: LogPosition) -> RpcRow {
 
 fn deletion_row(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
     let receiver = delivery.envelope.to;
-    let deleted = delivery.find(|event| match event {
-        Event::Truncated { from, last, mine, theirs } if mine == theirs => {
-            Some(format!("no entry conflicts, but {receiver} deletes {}", entries(from, last)))
-        }
-        Event::Truncated { from, mut last, mine, theirs } => {
-            // With the rule off, the node restores the entries beyond this append, but the event still lists them.
-            if !delivery.step.before.rules().is_on(RuleName::ConflictRemovesSuffix) {
-                last = last.min(last_new_index(append));
-            }
-            let range = entries(from, last);
-            Some(format!("#{from} has term {mine}, not {theirs}: {receiver} deletes {range}"))
-        }
-        _ => None,
+    let deleted = delivery.decisions().find_map(|(decision, event)| {
+        let Event::Truncated { mine, theirs, .. } = decision else { return None };
+        let (from, last) = truncated_range(event, &delivery.step.after)?;
+        let deletes = format!("{receiver} deletes {}", entries(from, last));
+        Some(if mine == theirs {
+            format!("no entry conflicts, but {deletes}")
+        } else {
+            format!("#{from} has term {mine}, not {theirs}: {deletes}")
+        })
     });
     if let Some(text) = deleted {
         warning("3", text)

@@ -14,9 +14,10 @@ use crate::sim::cluster::action::{
     RequestTarget,
 };
 use crate::sim::cluster::event::{Fact, RequestId};
-use crate::sim::cluster::{Action, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::explain::Explanation;
 use crate::sim::explain::claim::Claim;
-use crate::sim::explain::explain;
+use crate::sim::explain::wording::{Circumstances, OnCopy, explain_in, is_circumstance};
 use std::cell::Cell;
 use std::cmp::Reverse;
 
@@ -46,6 +47,9 @@ pub(crate) struct Suggestion {
 pub(crate) struct Prediction {
     pub(crate) ticks_ahead: u64,
     pub(crate) event: ClusterEvent,
+    /// The copy on which the event happened, and the events that its wording can depend on.
+    copy: Cluster,
+    events: Vec<ClusterEvent>,
 }
 
 pub(crate) struct Lookahead<'a> {
@@ -57,9 +61,14 @@ pub(crate) struct Lookahead<'a> {
 }
 
 impl Prediction {
+    /// `run` is the run that the lookahead started from.
+    pub(crate) fn explain(&self, run: &dyn Circumstances) -> Explanation {
+        explain_in(&OnCopy { run, events: &self.events, copy: self.copy.view() }, &self.event)
+    }
+
     /// `s1 commits #2 in 3 ticks`. Also records a [`Claim`] that this follows from `statements`, for tests to check.
     pub(crate) fn describe_and_claim(&self, cx: &AnswerContext<'_>, statements: &str) -> String {
-        let sentence = explain(&self.event).sentence();
+        let sentence = self.explain(cx.run).sentence();
         cx.facts.claim(|| Claim::Happens {
             statements: statements.to_owned(),
             after: self.ticks_ahead,
@@ -258,6 +267,7 @@ impl<'a> Lookahead<'a> {
         let start = self.view.now();
         let work_at_start = self.view.work();
         let deadline = start.plus(self.horizon_ticks().min(ticks_max));
+        let mut events = Vec::new();
         loop {
             let view = fork.view();
             let wanted_index = buffer.events.iter().position(|event| is_wanted(event, view));
@@ -266,10 +276,16 @@ impl<'a> Lookahead<'a> {
             if wanted_index.is_some() || is_exhausted {
                 self.work_left.set(self.work_left.get().saturating_sub(work_spent));
                 self.ticks_covered.set(view.now().0 - start.0);
-                let wanted_index = wanted_index?;
-                let event = buffer.events.swap_remove(wanted_index);
-                return Some(Prediction { ticks_ahead: event.tick.0 - start.0, event });
+                let event = buffer.events[wanted_index?].clone();
+                events.append(&mut buffer.events);
+                return Some(Prediction {
+                    ticks_ahead: event.tick.0 - start.0,
+                    event,
+                    copy: fork,
+                    events,
+                });
             }
+            events.extend(buffer.events.drain(..).filter(is_circumstance));
             buffer.clear();
             fork.act(&Action::Tick(1), &mut buffer).ok()?;
         }

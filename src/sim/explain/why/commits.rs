@@ -17,8 +17,8 @@ use crate::raft::transport::Message;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::claim::Claim;
-use crate::sim::explain::explain;
 use crate::sim::explain::facts::{UncommittedReason, acknowledges};
+use crate::sim::explain::wording::explain_in;
 
 /// Explains why the entry at `index` is or is not committed. `named_node`, if given, selects whose entry is meant.
 pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<NodeId>) -> Answer {
@@ -246,7 +246,7 @@ fn explain_committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answ
             && is_commit(event, view, entry)
     };
     if let Some(event) = cx.history.last_of(&is_counted_commit) {
-        let explanation = explain(event);
+        let explanation = explain_in(cx.run, event);
         let text =
             format!("{}, at tick {}: {}", explanation.sentence(), event.tick, explanation.because);
         answer.add_event_reason(cx, &explanation, text);

@@ -14,12 +14,13 @@ use crate::raft::node::event::words::{Wording, count};
 use crate::raft::node::event::{EventKind, PrevoteDenial, VoteDenial};
 use crate::raft::node::{ChangeKind, Event, MemberChange, Role, RuleName, Tally};
 use crate::raft::transport::{Message, MessageKind};
+use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::election::{is_about_to_ask, voters_to_ask_again};
-use crate::sim::explain::explain;
 use crate::sim::explain::server_status::MemberStatus;
+use crate::sim::explain::wording::{describe, explain_in};
 
 /// Explains why a server is not the leader, or else why it is.
 pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
@@ -71,7 +72,11 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     let step_down =
         cx.last_event_at(id, |fact| matches!(fact, Fact::Node(Event::SteppedDown { .. })));
     if let Some(event) = step_down {
-        answer.add_reason(format!("earlier, at tick {}: {}", event.tick, explain(event)));
+        answer.add_reason(format!(
+            "earlier, at tick {}: {}",
+            event.tick,
+            explain_in(cx.run, event)
+        ));
     }
     if can_win {
         return;
@@ -158,7 +163,7 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answ
     }
     let steps_down = is_event(id, EventKind::SteppedDown);
     if let Some(prediction) = cx.lookahead.predict(&[], &steps_down) {
-        let explanation = explain(&prediction.event);
+        let explanation = prediction.explain(cx.run);
         let text =
             format!("{}, {}", prediction.describe_and_claim(cx, "tick"), explanation.reason());
         answer.add_event_reason(cx, &explanation, format!("if nothing changes, {text}"));
@@ -302,17 +307,17 @@ fn add_refusals(refusals: &[(NodeId, Event)], prefix: &str, verb: &str, answer: 
 }
 
 pub(super) fn vote_reason(voter: NodeId, event: &Event, wording: Wording) -> String {
-    let reason = event.sentence_as(voter, wording).because;
-    // An equal log is refused only if a rule is off, so name that rule.
-    match *event {
+    // An equal log is refused only if this rule is off.
+    let off = match *event {
         Event::VoteDenied { why: VoteDenial::LogBehind { mine, theirs }, .. }
-        | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, theirs }, .. }
-            if mine == theirs =>
-        {
-            format!("{reason}, and {} is off", RuleName::EqualLogsSuffice)
+        | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, theirs }, .. } => {
+            (mine == theirs).then_some(RuleName::EqualLogsSuffice)
         }
-        _ => reason,
-    }
+        _ => None,
+    };
+    let reply =
+        ClusterEvent { node: Some(voter), off, ..ClusterEvent::unrecorded(Fact::Node(*event)) };
+    describe(&reply, &(), wording).explanation.because
 }
 
 /// The reason that a vote is missing although it was not refused.

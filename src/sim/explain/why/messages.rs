@@ -2,13 +2,13 @@
 
 use super::ahead::{Suggestion, is_delivery};
 use super::{Answer, AnswerContext};
-use crate::raft::ids::{NodeId, NodeSet, Term};
+use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::event::words::ticks;
 use crate::raft::transport::{Envelope, InFlight, Message, MessageNumber};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::claim::Claim;
-use crate::sim::explain::explain;
+use crate::sim::explain::wording::explain_in;
 
 pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
     let mut answer = Answer::new(format!("why is {number} still in flight?"));
@@ -25,7 +25,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
     };
     let delivery = Suggestion::deliver(number);
     if let Some(prediction) = cx.lookahead.predict(&[&delivery], &is_consequence) {
-        let explanation = explain(&prediction.event);
+        let explanation = prediction.explain(cx.run);
         let text =
             format!("if it arrived now: {}, {}", explanation.sentence(), explanation.reason());
         answer.add_event_reason(cx, &explanation, text);
@@ -49,7 +49,7 @@ fn answer_past_message(cx: &AnswerContext<'_>, message: MessageNumber) -> Answer
         answer.add_reason(format!(
             "it arrived at tick {}: {}",
             event.tick,
-            explain(event).sentence()
+            explain_in(cx.run, event).sentence()
         ));
         return answer;
     };
@@ -62,7 +62,7 @@ fn answer_past_message(cx: &AnswerContext<'_>, message: MessageNumber) -> Answer
         }
         Loss::Down => "its receiver was down then, and is down now".to_owned(),
         Loss::QueueFull => "too many messages were in flight on the link".to_owned(),
-        _ => loss.clause(from, NodeSet::from_iter([to])),
+        _ => explain_in(cx.run, event).because,
     };
     let kind = kind.name();
     answer.add_reason(format!("{from}'s {kind} to {to} was lost at tick {}: {cause}", event.tick));

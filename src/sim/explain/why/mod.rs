@@ -17,6 +17,7 @@ pub mod refusals;
 pub mod waiting;
 
 use super::facts::Facts;
+use super::wording::Circumstances;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::transport::MessageNumber;
@@ -108,6 +109,7 @@ pub struct NextStep {
 pub(crate) struct AnswerContext<'a> {
     pub(crate) facts: Facts<'a>,
     pub(crate) history: &'a dyn EventHistory,
+    run: &'a dyn Circumstances,
     pub(crate) lookahead: Lookahead<'a>,
 }
 
@@ -152,7 +154,18 @@ impl AnswerContext<'_> {
 
 /// Answers a question about the moment of `facts`. `history` has the events up to that moment.
 pub fn answer(question: WhyQuestion, facts: Facts<'_>, history: &dyn EventHistory) -> Answer {
-    let cx = AnswerContext { lookahead: Lookahead::new(facts.view), facts, history };
+    let cluster = facts.view;
+    answer_in(&cluster, question, facts, history)
+}
+
+/// Like [`answer`], but words events with all that is known about the run.
+pub(crate) fn answer_in(
+    run: &dyn Circumstances,
+    question: WhyQuestion,
+    facts: Facts<'_>,
+    history: &dyn EventHistory,
+) -> Answer {
+    let cx = AnswerContext { lookahead: Lookahead::new(facts.view), facts, history, run };
     match question {
         WhyQuestion::NotLeader(id) => {
             answer_about(&cx, id, format!("why is {id} not leader?"), leading::answer)

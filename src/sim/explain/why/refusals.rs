@@ -9,7 +9,7 @@ use crate::raft::node::event::{AppendDenial, EventKind};
 use crate::raft::node::{Event, Role};
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal};
 use crate::sim::cluster::{ClusterView, NodeView};
-use crate::sim::explain::explain;
+use crate::sim::explain::wording::explain_in;
 
 pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
@@ -17,7 +17,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         answer.add_reason(format!("there is no record that {id} refused anything"));
         return;
     };
-    let explanation = explain(event);
+    let explanation = explain_in(cx.run, event);
     let text =
         format!("at tick {}: {id} {}: {}", event.tick, explanation.what, explanation.because);
     answer.add_event_reason(cx, &explanation, text);

@@ -13,7 +13,7 @@ use crate::raft::node::{Event, Role};
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId};
 use crate::sim::cluster::{ClusterView, NodeView};
-use crate::sim::explain::explain;
+use crate::sim::explain::wording::explain_in;
 
 const HELD_MESSAGES_MAX: usize = 4;
 
@@ -206,7 +206,7 @@ fn explain_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut A
     };
     if let Fact::Answered { .. } = event.fact {
         answer.question = format!("how was {request} answered?");
-        let explanation = explain(event);
+        let explanation = explain_in(cx.run, event);
         let sentence = explanation.sentence();
         let reason = explanation.because;
         answer.add_reason(format!("at tick {}: {sentence}: {reason}", event.tick));

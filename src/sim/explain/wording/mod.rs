@@ -1,5 +1,200 @@
-//! Puts an event into words.
+//! Puts an event into words, for every pane, prediction, answer and role play. It knows nothing of widths or rows.
+//!
+//! [`describe`] is the only function that does so. Callers may choose among its forms and join them, but never correct
+//! them. What can be said from the event alone is next to its declaration, in [`crate::raft::node::event`] and
+//! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
 
+mod circumstances;
+pub(crate) mod disk_write;
 pub(crate) mod names;
 pub(crate) mod processes;
-pub(crate) mod refusals;
+mod refusals;
+pub(crate) mod removed;
+
+use super::Explanation;
+use crate::raft::ids::NodeSet;
+use crate::raft::node::Event;
+use crate::raft::node::event::CommitHold;
+use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
+use crate::raft::node::rules::{Rule, RuleName};
+use crate::raft::node::settings::Backtrack;
+use crate::raft::text::join_with;
+use crate::sim::cluster::event::{ClusterEvent, Fact, answered};
+pub(crate) use circumstances::{Circumstances, Events, OnCopy, are_in_same_step, is_circumstance};
+use circumstances::{earlier_in_step, had_voted_for};
+use disk_write::DiskWrite;
+pub(crate) use refusals::{ShortReason, is_refusal};
+
+/// The most voters that a win lists by name.
+const VOTERS_NAMED_MAX: usize = 7;
+
+/// All forms of an event's wording.
+pub(crate) struct Description {
+    pub(crate) explanation: Explanation,
+    /// Words that complete the sentence where its reason is not shown: `with its own vote`, `again`.
+    pub(crate) detail: Option<String>,
+    /// Set if the event is a refusal.
+    pub(crate) refusal: Option<ShortReason>,
+    /// Whether the sentence reports entries that were deleted or lost.
+    pub(crate) is_deletion: bool,
+}
+
+/// Words an event that happened in `run`. Client data is escaped and truncated.
+pub(crate) fn describe(
+    event: &ClusterEvent,
+    run: &dyn Circumstances,
+    wording: Wording,
+) -> Description {
+    let wording = wording.by(run.known_actor(event).unwrap_or(wording.actor));
+    let declared = event.fact.sentence_as(event.node, event.cause, wording);
+    let (rule, because) =
+        reason_in(run, event, wording).unwrap_or_else(|| (event.rule(), declared.because.clone()));
+    let (has_although, because) = match event.off.map(RuleName::row) {
+        None => (false, because),
+        // The counted and required numbers already show the difference.
+        Some(Rule { name: RuleName::Majority | RuleName::AliveOrNot, word, .. }) => {
+            (false, format!("{because} while {word} is off"))
+        }
+        // A rule without an `although` clause of its own uses the event's reason.
+        Some(Rule { word, although: "", .. }) => {
+            (true, format!("although {because}, because {word} is off"))
+        }
+        Some(Rule { word, although, .. }) => {
+            (true, format!("although {although}, because {word} is off"))
+        }
+    };
+    let Sentence { what, brief, .. } = main_clause(event, run, wording, declared);
+    let removal = removed::phrase(event, run, wording);
+    let [what, brief] = [what, brief].map(|clause| match (&removal, &event.fact) {
+        (None, _) => clause,
+        (Some(removal), Fact::Node(Event::Truncated { .. })) => removal.clone(),
+        (Some(removal), Fact::Node(_)) => format!("{removal} and {clause}"),
+        (Some(removal), _) => format!("{clause} and {removal}"),
+    });
+    let refusal = refusals::short_reason(event, wording, &because);
+    let rule = rule.map(RuleName::row);
+    let off = event.off.is_some();
+    let explanation =
+        Explanation { who: event.node, what, brief, because, has_although, rule, off };
+    Description { explanation, detail: detail(event, run), refusal, is_deletion: removal.is_some() }
+}
+
+/// The usual form of [`describe`]: a sentence about one server, and its reason.
+pub(crate) fn explain_in(run: &dyn Circumstances, event: &ClusterEvent) -> Explanation {
+    describe(event, run, Wording::ONE).explanation
+}
+
+/// Why a message was lost, together with the same message to all of `receivers`.
+pub(crate) fn loss_reason(
+    event: &ClusterEvent,
+    run: &dyn Circumstances,
+    receivers: NodeSet,
+) -> String {
+    match event.fact {
+        Fact::Lost { from, why, .. } if run.external_reason(event).is_none() => {
+            why.clause_by(from, receivers, run.known_actor(event).unwrap_or(Actor::Person))
+        }
+        _ => explain_in(run, event).because,
+    }
+}
+
+/// Says what happened. The result's reason is not used.
+fn main_clause(
+    event: &ClusterEvent,
+    run: &dyn Circumstances,
+    wording: Wording,
+    declared: Sentence,
+) -> Sentence {
+    let is_truncation = |fact: &Fact| matches!(fact, Fact::Node(Event::Truncated { .. }));
+    let clause = match event.fact {
+        Fact::Answered { request, ref outcome } => {
+            return answered(&names::request_name(run, request), outcome);
+        }
+        Fact::Asked { request, .. } => run.request(request).map(|_| declared.brief.clone()),
+        Fact::Delayed { due, .. } => {
+            run.message_name(event).map(|name| format!("{name} is delayed until tick {due}"))
+        }
+        Fact::Copied { .. } => {
+            run.message_name(event).map(|name| format!("a second copy of {name} is in flight"))
+        }
+        Fact::Written { .. } => DiskWrite::of(event, run, wording)
+            .map(|write| format!("{} writing {} to disk", wording.is, write.content)),
+        // Name the sender, or the new entry could be mistaken for the deleted one.
+        Fact::Node(Event::Taken { from, first, last })
+            if earlier_in_step(event, run).any(is_truncation) =>
+        {
+            Some(format!("append{} {from}'s {}", wording.s, wording.entries(first, last)))
+        }
+        Fact::Node(Event::Heartbeat { .. })
+            if run.cluster().is_some_and(|cluster| !cluster.rules().is_pipelining()) =>
+        {
+            Some("sends the heartbeats or retries that are due".to_owned())
+        }
+        _ if run.known_actor(event) == Some(Actor::RealServers) => processes::describe_event(event),
+        _ => None,
+    };
+    clause.map_or(declared, |clause| sentence(clause, ""))
+}
+
+/// The rule and the reason for an event, if they depend on its circumstances.
+fn reason_in(
+    run: &dyn Circumstances,
+    event: &ClusterEvent,
+    wording: Wording,
+) -> Option<(Option<RuleName>, String)> {
+    if let Some(reason) = run.external_reason(event) {
+        return Some((event.rule(), reason.to_owned()));
+    }
+    let because = match event.fact {
+        Fact::Node(Event::VoteGranted { to, mine, theirs, .. })
+            if Some(to) != event.node && event.off.is_none() =>
+        {
+            let vote = if had_voted_for(to, event, run)? {
+                format!("{} had already voted for {to}", wording.it)
+            } else {
+                wording.of("it was free to vote", "they were free to vote").to_owned()
+            };
+            format!("{vote}, and {}", compared_as(to, theirs, mine, wording))
+        }
+        // More copies would not commit an entry from an earlier term (Figure 8).
+        Fact::Node(Event::CommitHeld { index, term, why: CommitHold::Minority { .. }, .. })
+            if event.off.is_none() =>
+        {
+            let rule = RuleName::CommitOwnTermOnly;
+            let own_term =
+                run.term_at(event).filter(|own| term < *own && run.was_on(rule, event.id))?;
+            let because = format!(
+                "#{index} is from term {term}, not from its own term {own_term}, so even a majority of copies would not be enough"
+            );
+            return Some((Some(rule), because));
+        }
+        // In Figure 2, a rejection carries no hint about the follower's log.
+        Fact::Node(Event::BackedOff { peer, from, to, .. })
+            if run.cluster()?.setup().node.backtrack == Backtrack::One && to >= from.prev() =>
+        {
+            format!("{peer} rejected prevLogIndex {}", from.prev())
+        }
+        Fact::Asked { request, .. } if run.request(request).is_some() => {
+            format!("a client sent this request ({request})")
+        }
+        _ => return None,
+    };
+    Some((event.rule(), because))
+}
+
+fn detail(event: &ClusterEvent, run: &dyn Circumstances) -> Option<String> {
+    match event.fact {
+        Fact::Node(Event::Leader { votes, members, .. }) => Some(match votes.len() {
+            1 if votes.contains(event.node?) => "with its own vote".to_owned(),
+            2..=VOTERS_NAMED_MAX => format!("with the votes of {}", join_with("and", votes.iter())),
+            count => format!("with {count} of {members} votes"),
+        }),
+        // A second vote in one term would look like a mistake.
+        Fact::Node(Event::VoteGranted { to, .. }) if Some(to) != event.node => {
+            let is_repeated = had_voted_for(to, event, run)?
+                && run.was_on(RuleName::VoteClearedInNewTerm, event.id);
+            is_repeated.then(|| "again".to_owned())
+        }
+        _ => None,
+    }
+}

@@ -1,5 +1,6 @@
 //! Names requests, messages and entries by their contents. Clients' keys and values are escaped and clipped.
 
+use super::Circumstances;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::codec::DecodeError;
@@ -73,6 +74,11 @@ pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
     const BRIEF_CHARS_MAX: usize = 16;
     describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
         .unwrap_or_else(|_| "?".to_owned())
+}
+
+/// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
+pub(crate) fn request_name(run: &dyn Circumstances, id: event::RequestId) -> String {
+    run.request(id).map_or(id.to_string(), |request| request_as_noun(request, clipped_for_line))
 }
 
 pub(crate) fn request_as_noun(request: &Request, display: fn(&[u8]) -> String) -> String {

@@ -4,7 +4,7 @@ use crate::sim::cluster::action::MessageFilter;
 use crate::sim::cluster::event::{ClusterEvent, CrashKind, Fact, Loss};
 
 /// Describes an event of a real server. Returns `None` if the usual wording for simulated servers applies.
-pub(crate) fn describe_event(event: &ClusterEvent) -> Option<String> {
+pub(super) fn describe_event(event: &ClusterEvent) -> Option<String> {
     Some(match event.fact {
         Fact::Paused => "fell silent".to_owned(),
         Fact::Resumed => "came back".to_owned(),

@@ -6,7 +6,6 @@ use crate::raft::node::Event;
 use crate::raft::node::event::words::{Wording, log_difference};
 use crate::raft::node::event::{AppendDenial, ChangeDenial, CommitHold, PrevoteDenial, VoteDenial};
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal};
-use crate::sim::explain::explain_as;
 
 pub(crate) struct ShortReason {
     /// The text after the colon, such as `it has no #5`.
@@ -26,11 +25,14 @@ fn partial(text: impl Into<String>) -> ShortReason {
 }
 
 /// Returns a reason that is short enough to share a line with the refusal. `None` if the event is not a refusal.
-pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<ShortReason> {
+pub(super) fn short_reason(
+    event: &ClusterEvent,
+    wording: Wording,
+    full_reason: &str,
+) -> Option<ShortReason> {
     let is_one_server = wording.plural.is_empty();
     // These words agree in number with the servers that the sentence is about.
     let Wording { it, is, has, .. } = wording;
-    let full_reason = || complete(explain_as(event, wording).because);
     let reason = match event.fact {
         Fact::Node(decision) => match decision {
             Event::AppendRefused { prev: LogPosition { index, term }, why, .. } => match why {
@@ -64,7 +66,7 @@ pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<Sho
             | Event::AppendIgnored { .. }
             | Event::SnapshotIgnored { .. }
             | Event::StrangerIgnored { .. }
-            | Event::Implausible { .. } => full_reason(),
+            | Event::Implausible { .. } => complete(full_reason),
             _ => return None,
         },
         Fact::Answered { outcome: Outcome::Refused(why), .. } => match why {
@@ -84,7 +86,7 @@ pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<Sho
             Refusal::Members(ChangeDenial::Silent { node }) => {
                 partial(format!("{node} has been silent"))
             }
-            Refusal::NoLeader | Refusal::NoVote(_) | Refusal::Members(_) => full_reason(),
+            Refusal::NoLeader | Refusal::NoVote(_) | Refusal::Members(_) => complete(full_reason),
         },
         _ => return None,
     };
@@ -92,6 +94,10 @@ pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<Sho
         Some(rule) => Some(partial(format!("{} is off", rule.row().word))),
         None => Some(reason),
     }
+}
+
+pub(crate) fn is_refusal(event: &ClusterEvent) -> bool {
+    short_reason(event, Wording::ONE, "").is_some()
 }
 
 fn stale_term(term: Term) -> ShortReason {

@@ -3,10 +3,10 @@
 //! The actions themselves are in [`super::actions`].
 
 use crate::raft::transport::MessageNumber;
-use crate::session::feed::Feed;
+use crate::session::Simulation;
 use crate::sim::cluster::action::{Action, MessageAction, NetworkAction};
 use crate::sim::cluster::event::{Cause, EventId};
-use crate::sim::explain::{explain, is_ignored_reply};
+use crate::sim::explain::is_ignored_reply;
 use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::{App, MessageReport, Pane};
 
@@ -65,7 +65,7 @@ impl App {
         }
         match report.delivered.filter(|number| !self.is_reported_in_now_pane(*number)) {
             Some(number) => {
-                let effect = describe_effect(self.simulation.feed(), number, report.last_event);
+                let effect = describe_effect(&self.simulation, number, report.last_event);
                 self.ui.say(format!("{}: {effect}", report.text));
             }
             None => self.ui.say(report.text),
@@ -84,12 +84,16 @@ impl App {
 }
 
 /// Describes the last notable event that a message caused, among those newer than `after`.
-fn describe_effect(feed: &Feed, number: MessageNumber, after: Option<EventId>) -> String {
-    let new_events = feed.newest_first().take_while(|event| Some(event.id) > after);
+fn describe_effect(
+    simulation: &Simulation,
+    number: MessageNumber,
+    after: Option<EventId>,
+) -> String {
+    let new_events = simulation.feed().newest_first().take_while(|event| Some(event.id) > after);
     let effects = new_events.filter(|event| event.cause == Cause::Message(number));
     // Rank the event that ignores a reply last, because the reply may still have changed a term.
     match effects.min_by_key(|event| is_ignored_reply(event)) {
-        Some(event) => explain(event).sentence(),
+        Some(event) => simulation.explain(event).sentence(),
         None => "nothing notable followed".to_owned(),
     }
 }

@@ -185,7 +185,7 @@ fn describe_step(
         events: &step.events,
         after: step.after.view(),
         sending: &sending,
-        explain: &|event| simulation.explain(event),
+        run: simulation,
         may_predict,
     };
     observed.report()

@@ -12,7 +12,9 @@ use crate::raft::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::session::feed::{LostMessage, is_notable};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
+use crate::sim::cluster::{ClusterEvent, Fact};
 use crate::sim::explain::facts::UncommittedReason;
+use crate::sim::explain::wording::OnCopy;
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
@@ -120,7 +122,7 @@ fn copy_remark(node: NodeView<'_>, index: Index) -> String {
 pub fn message(view: &View<'_>) -> Option<Sheet> {
     match view.selected_message() {
         Some(flight) => Some(in_flight_sheet(view, flight)),
-        None => view.selected_loss().map(lost_message_sheet),
+        None => view.selected_loss().map(|lost| lost_message_sheet(view, lost)),
     }
 }
 
@@ -172,7 +174,7 @@ fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
 
 /// Adds what the receiver would do if the message arrived now, worded as in the Why pane.
 fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
-    let events = view.simulation.if_delivered(flight.number);
+    let (events, copy) = view.simulation.deliver_on_copy(flight.number);
     if events.is_empty() {
         // The receiver is down or paused.
         return;
@@ -180,7 +182,8 @@ fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
     let (notable, routine): (Vec<_>, Vec<_>) = events.iter().partition(|event| is_notable(event));
     let step = if notable.is_empty() { routine } else { notable };
     let row = FeedRow::of_step(step.len());
-    let step_words = StepWords::of(view, &row, &step, u16::MAX);
+    let on_copy = OnCopy { run: view.simulation, events: &events, copy: copy.view() };
+    let step_words = StepWords::new(view, &on_copy, &row, &step, u16::MAX, &[]);
     sheet.text(format!("If it arrives now, {}", step_words.what)).text(step_words.reason());
 }
 
@@ -256,13 +259,14 @@ fn add_entries(entries: &Entries, sheet: &mut Sheet) {
     }
 }
 
-fn lost_message_sheet(lost: &LostMessage) -> Sheet {
-    let kind = lost.kind.word();
-    let mut sheet =
-        Sheet::titled(format!("{} {kind} {} to {}, lost", lost.number, lost.from, lost.to));
+fn lost_message_sheet(view: &View<'_>, lost: &LostMessage) -> Sheet {
+    let LostMessage { number, from, to, kind, why, .. } = *lost;
+    let mut sheet = Sheet::titled(format!("{number} {} {from} to {to}, lost", kind.word()));
+    // The feed does not list the loss of a routine message.
+    let loss = ClusterEvent::unrecorded(Fact::Lost { number, from, to, kind, why });
+    let event = view.simulation.feed().newest_first().find(|event| event.fact == loss.fact);
     sheet.group("it will never arrive");
-    let reason = lost.why.clause(lost.from, std::iter::once(lost.to).collect());
-    sheet.fact("because", reason);
+    sheet.fact("because", view.simulation.explain(event.unwrap_or(&loss)).because);
     if let Some((term, summary)) = &lost.said {
         sheet.group("what it said");
         sheet.fact("term", term.to_string());

@@ -2,11 +2,10 @@
 //! user's last step. It may not be the newest.
 
 use crate::raft::node::Event;
-use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{CommitCause, CommitHold};
 use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
-use crate::sim::explain::wording::refusals::short_reason;
+use crate::sim::explain::wording::is_refusal;
 use crate::sim::play::statement::Instruction;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
@@ -42,7 +41,7 @@ fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
         ) => Rank::CommitDetail,
         Fact::Node(Event::Commit { .. } | Event::CommitHeld { .. }) => Rank::Commit,
         Fact::Node(Event::SteppedDown { .. }) => Rank::StepDown,
-        _ if short_reason(event, Wording::ONE).is_some() => Rank::Refusal,
+        _ if is_refusal(event) => Rank::Refusal,
         _ => Rank::Other,
     }
 }

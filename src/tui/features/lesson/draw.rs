@@ -268,7 +268,7 @@ fn animation_text(view: &View<'_>) -> String {
     let deletion =
         view.simulation.newest_in_playback(|it| is_deletion(view, it) && it.cause == newest.cause);
     let event = deletion.unwrap_or(newest);
-    words::sentence(&words::event_sentence(view.simulation, event, Wording::IN_FULL))
+    words::sentence(&view.simulation.explain_as(event, Wording::IN_FULL).sentence())
 }
 
 /// Repeats the question that the text at `position` answers, if it was asked much earlier.

@@ -3,7 +3,6 @@
 use crate::raft::ids::NodeId;
 use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::explain;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{Mode, Pane, modes};
 use crate::tui::view_model::keymap::BindingId;
@@ -32,7 +31,7 @@ pub(crate) fn between_questions(view: &View<'_>) -> Option<Sheet> {
         format!("You see what {server} sees: its own log, and the messages that reach it.");
     let mut rows = vec![SheetRow::Bright(introduction), SheetRow::blank()];
     if let Some(event) = view.simulation.feed().newest_first().find(|event| view.may_show(event)) {
-        rows.push(SheetRow::Bold(words::sentence(&explain(event).sentence())));
+        rows.push(SheetRow::Bold(words::sentence(&view.simulation.explain(event).sentence())));
         rows.push(SheetRow::blank());
     }
     let label = if view.ui.is_running { "pause the clock" } else { "run to the next choice" };

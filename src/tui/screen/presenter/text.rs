@@ -1,7 +1,6 @@
 //! The presenter view's text: a page of the play, the last RPC, or the latest event.
 
 use crate::raft::node::Event;
-use crate::raft::node::event::words::Wording;
 use crate::session::Page;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
@@ -9,9 +8,9 @@ use crate::tui::cluster_panes::{network, now};
 use crate::tui::screen::reading_column::page_lines;
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::View;
 use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
 use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing};
-use crate::tui::view_model::{View, words};
 use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::Line;
@@ -93,10 +92,7 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     }
     match newest {
         Some(event) => {
-            add_paragraph(
-                &words::event_sentence(view.simulation, event, Wording::ONE),
-                emphasis.bold(),
-            );
+            add_paragraph(&view.simulation.explain(event).sentence(), emphasis.bold());
             if !is_animating {
                 let form = view.simulation.form_of_user_reason(event);
                 if let Some(reason) = form.without_cause(view.simulation.explain(event).reason()) {

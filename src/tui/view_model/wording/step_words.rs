@@ -3,10 +3,10 @@
 //! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
 //! clauses use their brief forms, and the pane wraps the result.
 
-use super::words::{clipped_for_line, first_that_fits};
+use super::words::first_that_fits;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, Wording, count, entries, nodes};
+use crate::raft::node::event::words::{Actor, Wording, count, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
 use crate::session::feed::retries::is_lasting_loss;
@@ -14,14 +14,16 @@ use crate::sim::check::{Invariant, has_too_few_votes};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{EventId, Fact, Outcome, UnknownReason};
-use crate::sim::explain::wording::refusals::{ShortReason, short_reason};
+use crate::sim::explain::wording::disk_write::DiskWrite;
+use crate::sim::explain::wording::names::request_name;
+use crate::sim::explain::wording::{
+    Circumstances, Description, ShortReason, describe, explain_in, loss_reason,
+};
 use crate::sim::explain::{Explanation, has_obvious_reason, is_ignored_reply};
 use crate::tui::feed::digest::{has_event, is_rejection};
-use crate::tui::feed::disk_write::DiskWrite;
 use crate::tui::feed::filter::FeedFilter;
-use crate::tui::feed::recurrence::{Extension, is_repeat};
+use crate::tui::feed::recurrence::Extension;
 use crate::tui::feed::rejections::{RejectionCount, count_rejections};
-use crate::tui::feed::request_names::{explain_with_request_names, request_name};
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
@@ -29,9 +31,7 @@ use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::describe_back_off;
 use std::fmt::Write;
 
-/// The most voters that a win lists by name.
-const VOTERS_NAMED_MAX: usize = 7;
-/// The most deleted entries or unanswered requests that a row lists by their commands.
+/// The most unanswered requests that a row lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;
 /// The actors that a reason need not name.
 const USERS: [Actor; 2] = [Actor::You, Actor::Person];
@@ -41,6 +41,8 @@ pub struct StepWords<'a> {
     /// The row's sentence: `s4 s5 append #6 and commit #5`.
     pub what: String,
     view: &'a View<'a>,
+    /// The run in which the step happened, which is a copy for a prediction.
+    run: &'a dyn Circumstances,
     row: &'a FeedRow,
     /// The first event of the row's step.
     first: &'a ClusterEvent,
@@ -84,6 +86,7 @@ struct Clause<'a> {
     event: &'a ClusterEvent,
     /// The event's index within the step.
     index: usize,
+    explanation: Explanation,
     text: String,
     /// The form of `text` for a sentence that does not fit on its line.
     brief: String,
@@ -108,7 +111,7 @@ enum Importance {
 impl<'a> StepWords<'a> {
     /// Words a row whose step has these events (at least one), for lines of `width` columns.
     pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], width: u16) -> Self {
-        Self::new(view, row, step, width, &[])
+        Self::new(view, view.simulation, row, step, width, &[])
     }
 
     /// Like [`Self::of`], but without the reasons that the Now pane gives in the same frame.
@@ -118,19 +121,20 @@ impl<'a> StepWords<'a> {
         step: &[&'a ClusterEvent],
         width: u16,
     ) -> Self {
-        Self::new(view, row, step, width, &explained_in_now_pane(view, row, step))
+        Self::new(view, view.simulation, row, step, width, &explained_in_now_pane(view, row, step))
     }
 
     /// Leaves out the reasons for the `explained` events.
-    fn new(
+    pub(crate) fn new(
         view: &'a View<'a>,
+        run: &'a dyn Circumstances,
         row: &'a FeedRow,
         step: &[&'a ClusterEvent],
         width: u16,
         explained: &[EventId],
     ) -> Self {
         let first = step[0];
-        let without_clauses = |what| Self { what, view, row, first, clauses: Vec::new() };
+        let without_clauses = |what| Self { what, view, run, row, first, clauses: Vec::new() };
         if let Some(invariant) = row.alarm {
             return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
         }
@@ -162,10 +166,10 @@ impl<'a> StepWords<'a> {
             let wordings = clients.map(|it| format!("{subject}leaves {it} without an answer"));
             return without_clauses(first_that_fits(wordings, width));
         }
-        let mut clauses = step_clauses(view, row, step, explained);
+        let mut clauses = step_clauses(view, run, row, step, explained);
         shorten_to_fit(&mut clauses, free_width);
         let what = format!("{subject}{}{repeat_note}", join_clauses(&clauses));
-        Self { what, view, row, first, clauses }
+        Self { what, view, run, row, first, clauses }
     }
 
     /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
@@ -186,14 +190,14 @@ impl<'a> StepWords<'a> {
                 let text = format!("{} {verb} never committed", deletion.range());
                 return deletion.was_never_committed().then(|| CitedReason::plain(text));
             }
-            return Some(self.deletion_reason(event, deletion));
+            return Some(self.deletion_reason(main, deletion));
         }
         if let Fact::Written { .. } = event.fact
             && let Some(server) = self.server_with_stalled_disk()
         {
             return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
         }
-        let cited = |text| CitedReason::citing(text, self.view.simulation.explain(event).section());
+        let cited = |text| CitedReason::citing(text, main.explanation.section());
         match event.fact {
             Fact::Node(Event::AppendRefused {
                 from,
@@ -223,7 +227,7 @@ impl<'a> StepWords<'a> {
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
-                match disk_write(self.view, self.row) {
+                match DiskWrite::of(event, self.run, Wording::ONE) {
                     Some(DiskWrite { delays_reply: true, due, .. }) => {
                         Some(CitedReason::plain(format!(
                             "and cannot reply before that write finishes, which is due at tick {due}"
@@ -260,14 +264,14 @@ impl<'a> StepWords<'a> {
         })
     }
 
-    fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> CitedReason {
+    fn deletion_reason(&self, clause: &Clause<'_>, deletion: Deletion<'_>) -> CitedReason {
+        let Clause { event, explanation, .. } = clause;
         if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
             return CitedReason::plain(deletion.reason());
         }
         if !deletion.was_never_committed() {
             return self.cited_reason();
         }
-        let explanation = self.view.simulation.explain_as(event, self.row.wording());
         let text = format!("{}, and was never committed", explanation.because);
         CitedReason::citing(text, explanation.section())
     }
@@ -279,13 +283,8 @@ impl<'a> StepWords<'a> {
 
     /// Whether a clause has the same reason on all of the row's servers.
     fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
-        let simulation = self.view.simulation;
-        let because = simulation.explain(clause.event).because;
-        self.row.others.iter().all(|step_start| {
-            // The same event in another server's identical step.
-            let counterpart = simulation.feed().get(step_start + clause.index);
-            counterpart.is_none_or(|event| simulation.explain(event).because == because)
-        })
+        counterparts(self.view, self.row, clause.index)
+            .all(|other| other.explanation.because == clause.explanation.because)
     }
 
     /// `because ...`, with the section of the paper.
@@ -307,9 +306,9 @@ impl<'a> StepWords<'a> {
                 ..CitedReason::plain(text.unwrap_or_default())
             };
         }
-        if let Fact::Lost { from, why, .. } = first.fact {
+        if let Fact::Lost { .. } = first.fact {
             let to = receivers(view, row, first).into_iter().collect();
-            let because = view.simulation.reason_for(first, |actor| why.clause_by(from, to, actor));
+            let because = loss_reason(first, self.run, to);
             let note =
                 if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
             return CitedReason::plain(format!("because {because}{note}"));
@@ -325,7 +324,7 @@ impl<'a> StepWords<'a> {
         }
         let Some(main) = self.main_clause() else { return CitedReason::default() };
         if !self.has_common_reason(main) {
-            let explanation = view.simulation.explain(main.event);
+            let explanation = explain_in(self.run, main.event);
             // The servers' reasons differ, so name the server whose reason this is.
             let brief = Explanation { what: explanation.brief.clone(), ..explanation };
             let text = format!("{} {}", brief.sentence(), brief.reason());
@@ -335,7 +334,7 @@ impl<'a> StepWords<'a> {
                 ..CitedReason::citing(text, brief.section())
             };
         }
-        let explanation = view.simulation.explain_as(main.event, row.wording());
+        let explanation = &main.explanation;
         let section = explanation.section();
         let states_requirement = explanation.states_requirement(main.event, row.wording());
         // An answer to a client is a consequence of the main clause, so the same reason covers both.
@@ -346,7 +345,9 @@ impl<'a> StepWords<'a> {
         }
         // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
         let text = match main.event.fact {
-            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => {
+                explanation.because.clone()
+            }
             _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
         };
         CitedReason { states_requirement, ..CitedReason::citing(text, section) }
@@ -374,9 +375,7 @@ fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> String {
     // Only the newest requests are still on record.
     let more = answers.len().saturating_sub(COMMANDS_NAMED_MAX);
     let names = answers[more..].iter().filter_map(|event| match event.fact {
-        Fact::Answered { request, .. } => {
-            Some(request_name(view.simulation, request, clipped_for_line))
-        }
+        Fact::Answered { request, .. } => Some(request_name(view.simulation, request)),
         _ => None,
     });
     join_with("and", names.chain((more > 0).then(|| format!("{more} more"))))
@@ -408,6 +407,7 @@ fn explained_in_now_pane(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent])
 
 fn step_clauses<'a>(
     view: &View<'_>,
+    run: &dyn Circumstances,
     row: &FeedRow,
     step: &[&'a ClusterEvent],
     explained: &[EventId],
@@ -417,27 +417,38 @@ fn step_clauses<'a>(
     };
     let adopts_term = step_has(|event| matches!(event, Event::TermAdopted { .. }));
     let is_campaign = step_has(|event| matches!(event, Event::Campaign { .. }));
-    let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
         let is_explained = explained.contains(&event.id);
-        let (mut text, mut brief) = verb_phrases(view, row, event, is_explained);
+        let Description { explanation, detail, refusal, is_deletion } =
+            describe(event, run, row.wording());
+        let is_common = |detail: &String| {
+            counterparts(view, row, index).all(|other| other.detail.as_ref() == Some(detail))
+        };
+        let detail = detail.filter(is_common);
+        let ending = detail.as_deref().or_else(|| first_use_citation(view, event));
+        let [mut text, brief] = match event.fact {
+            Fact::Node(Event::AppendRefused { from, .. })
+                if is_rejection_series(view, row, event) =>
+            {
+                describe_rejections(view, row, from, is_explained)
+            }
+            _ => [&explanation.what, &explanation.brief]
+                .map(|phrase| ending.map_or_else(|| phrase.clone(), |it| format!("{phrase} {it}"))),
+        };
         // Another clause names the term already.
         if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
             text.clone_from(&brief);
         }
-        // Name the sender, or the new entry could be mistaken for the deleted one.
-        if deletes && let Fact::Node(Event::Taken { from, first, last, .. }) = event.fact {
-            text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
-            brief.clone_from(&text);
-        }
-        let refusal = short_reason(event, row.wording()).filter(|_| !is_explained);
+        let refusal = refusal.filter(|_| !is_explained);
+        let importance = importance(event, is_deletion);
         clauses.push(Clause {
             event,
             index,
+            explanation,
             text,
             brief,
-            importance: importance(view, event),
+            importance,
             refusal,
             is_explained,
         });
@@ -465,80 +476,6 @@ fn step_clauses<'a>(
     clauses
 }
 
-/// Returns an event's sentence without its subject, in full and in brief. `row` supplies the context: how often the
-/// event was repeated, and what came before it. If the event `is_explained` elsewhere, no reason will follow.
-fn verb_phrases(
-    view: &View<'_>,
-    row: &FeedRow,
-    event: &ClusterEvent,
-    is_explained: bool,
-) -> (String, String) {
-    let wording = row.wording();
-    let verb_ending = wording.s;
-    let Explanation { what: text, brief, .. } =
-        explain_with_request_names(view.simulation, event, wording, clipped_for_line);
-    if let Some(deletion) = Deletion::by_event(view.simulation, event) {
-        let verb = if deletion.is_loss() { "lose" } else { "delete" };
-        let deletes = format!("{verb}{verb_ending} {}", deleted_entries(deletion));
-        return match event.fact {
-            Fact::Node(Event::Truncated { .. }) => (deletes.clone(), deletes),
-            Fact::Node(_) => (format!("{deletes} and {text}"), format!("{deletes} and {brief}")),
-            _ => (format!("{text} and {deletes}"), format!("{brief} and {deletes}")),
-        };
-    }
-    match event.fact {
-        // Say "the last", because the reason that is appended applies only to the newest rejection.
-        Fact::Node(Event::AppendRefused { from, .. }) if is_rejection_series(view, row, event) => {
-            let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
-            if is_explained {
-                (format!("{rejects} from {from}"), rejects)
-            } else {
-                (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
-            }
-        }
-        // Never use the brief form for a read: its result must stay visible.
-        Fact::Answered {
-            outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. },
-            ..
-        } => (text.clone(), text),
-        Fact::Node(Event::VoteDenied { to, .. }) => (text, format!("refuse{verb_ending} {to}")),
-        Fact::Node(Event::Leader { votes, members, .. }) => {
-            let support = match votes.len() {
-                1 if event.node.is_some_and(|node| votes.contains(node)) => {
-                    "its own vote".to_owned()
-                }
-                2..=VOTERS_NAMED_MAX => {
-                    format!("the votes of {}", join_with("and", votes.iter()))
-                }
-                count => format!("{count} of {members} votes"),
-            };
-            (format!("{text} with {support}"), format!("{brief} with {support}"))
-        }
-        Fact::Written { .. } => match disk_write(view, row) {
-            Some(DiskWrite { content, .. }) => {
-                let text = format!("{} writing {content} to disk", wording.is);
-                (text.clone(), text)
-            }
-            None => (text, brief),
-        },
-        _ => match recurrence_note(view, row, event) {
-            Some(note) => (format!("{text} {note}"), format!("{brief} {note}")),
-            None => (text, brief),
-        },
-    }
-}
-
-/// `x=5 (#2, term 1)`, `#2 (term 1)` or `#2-9`.
-fn deleted_entries(deletion: Deletion<'_>) -> String {
-    let range = deletion.range();
-    match (deletion.commands(COMMANDS_NAMED_MAX), deletion.only_term()) {
-        (Some(commands), Some(term)) => format!("{commands} ({range}, term {term})"),
-        (Some(commands), None) => format!("{commands} ({range})"),
-        (None, Some(term)) if deletion.is_single() => format!("{range} (term {term})"),
-        (None, _) => range,
-    }
-}
-
 /// Whether a row stands for a series of rejections. Its count is then part of the clause: `rejects 2 appends`.
 fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
@@ -554,8 +491,7 @@ fn describe_delays(view: &View<'_>, row: &FeedRow) -> Option<String> {
     let feed = view.simulation.feed();
     let newest = feed.get(row.newest)?;
     let Fact::Delayed { number, due } = newest.fact else { return None };
-    let name = feed.name_of_message(newest, number, view.simulation.view());
-    let name = name.unwrap_or_else(|| number.to_string());
+    let name = view.simulation.message_name(newest).unwrap_or_else(|| number.to_string());
     Some(format!("{name} is delayed {} times, until tick {due}", row.count))
 }
 
@@ -581,22 +517,36 @@ fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
     !view.cluster.rules().is_pipelining() && (is_retry || is_lasting_loss(event))
 }
 
-/// The words that follow an event's verb phrase if the event is the first of its kind, or repeats after a retry.
-fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Option<&'static str> {
+/// The citation that follows the first use of a feature that Figure 2 lacks.
+fn first_use_citation(view: &View<'_>, event: &ClusterEvent) -> Option<&'static str> {
+    let extension = Extension::of(event)?;
     let feed = view.simulation.feed();
-    let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
-    if let Some(extension) = Extension::of(event) {
-        let first_use = before(feed.len()).find(|it| Extension::of(it) == Some(extension))?;
-        return (first_use.id == event.id).then(|| extension.citation());
+    let mut events = (0..feed.len()).filter_map(|position| feed.get(position));
+    let first_use = events.find(|it| Extension::of(it) == Some(extension))?;
+    (first_use.id == event.id).then(|| extension.citation())
+}
+
+/// The wording of the event at `index` in the steps of the row's other servers.
+fn counterparts(view: &View<'_>, row: &FeedRow, index: usize) -> impl Iterator<Item = Description> {
+    let events =
+        row.others.iter().filter_map(move |start| view.simulation.feed().get(start + index));
+    events.map(|event| describe(event, view.simulation, row.wording()))
+}
+
+/// `rejects 6 appends from s1`, in full and in brief. Unless the series `is_explained` elsewhere, a reason will follow
+/// that applies only to its last rejection.
+fn describe_rejections(
+    view: &View<'_>,
+    row: &FeedRow,
+    leader: NodeId,
+    is_explained: bool,
+) -> [String; 2] {
+    let rejects = format!("reject{} {}", row.wording().s, rejected_appends(view, row));
+    if is_explained {
+        [format!("{rejects} from {leader}"), rejects]
+    } else {
+        [format!("{rejects} from {leader}; the last"), format!("{rejects}; last")]
     }
-    let repeats = |position: &usize| {
-        feed.get(*position).is_some_and(|event| is_repeat(event, before(*position).rev()))
-    };
-    // A second vote in one term would look like a mistake.
-    let is_same_vote = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }))
-        && repeats(&row.place?)
-        && row.others.iter().all(repeats);
-    is_same_vote.then_some("again")
 }
 
 /// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
@@ -610,10 +560,6 @@ fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
     let mut later = view.simulation.feed().newest_first().take_while(|later| later.id > event.id);
     view.cluster.rules().all_hold()
         && !later.any(|later| matches!(later.fact, Fact::RuleSet { .. }))
-}
-
-fn disk_write(view: &View<'_>, row: &FeedRow) -> Option<DiskWrite> {
-    DiskWrite::at(view.simulation.feed(), row.place?, row.wording())
 }
 
 /// Joins the clauses into one phrase, each refusal with its reason.
@@ -642,10 +588,10 @@ pub(crate) fn is_deletion(view: &View<'_>, event: &ClusterEvent) -> bool {
     Deletion::by_event(view.simulation, event).is_some()
 }
 
-fn importance(view: &View<'_>, event: &ClusterEvent) -> Importance {
+fn importance(event: &ClusterEvent, is_deletion: bool) -> Importance {
     match event.fact {
         _ if event.off.is_some() => Importance::RuleOff,
-        _ if is_deletion(view, event) => Importance::Deletion,
+        _ if is_deletion => Importance::Deletion,
         _ if is_turning_point(event) => Importance::TurningPoint,
         Fact::Node(Event::VoteGranted { to, .. }) if Some(to) == event.node => {
             Importance::Preliminary

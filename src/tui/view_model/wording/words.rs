@@ -4,20 +4,18 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, LogPosition};
 use crate::raft::node::event::ReadHold;
-use crate::raft::node::event::words::Wording;
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::text::visible;
-use crate::session::{RequestRecord, Simulation};
+use crate::session::RequestRecord;
 use crate::sim::check::Invariant;
+use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
-use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
-use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
@@ -70,15 +68,6 @@ pub(crate) fn capitalized(text: &str) -> String {
         Some(initial) => initial.to_uppercase().chain(characters).collect(),
         None => text,
     }
-}
-
-/// An event as a sentence that names requests by content instead of by number: `s1 answers x=5 with ok`.
-pub(crate) fn event_sentence(
-    simulation: &Simulation,
-    event: &ClusterEvent,
-    wording: Wording,
-) -> String {
-    explain_with_request_names(simulation, event, wording, clipped_for_line).sentence()
 }
 
 /// A single request in short form: `x=7`, `x=7 c1:2`, `read x`.

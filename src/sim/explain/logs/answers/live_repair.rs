@@ -4,13 +4,14 @@ use super::repair::{FollowerRepair, Repair, describe_checks, indexes, ranges};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::AppendDenial;
 use crate::raft::node::event::words::{entries, ticks};
-use crate::raft::node::{Event, Role, RuleName, Rules};
+use crate::raft::node::{Event, Role};
 use crate::raft::text::join_with;
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::action::{Heal, MessageFilter, NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::{Cause, Fact, MessageSummary, clauses};
 use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
-use crate::sim::explain::explain;
+use crate::sim::explain::wording::explain_in;
+use crate::sim::explain::wording::removed::truncated_range;
 use std::collections::BTreeMap;
 
 /// The limits for running the copy once: in ticks, and in node ticks and deliveries.
@@ -229,7 +230,12 @@ impl Observer {
                     && let Some(record) = event.node.and_then(|it| self.followers.get_mut(&it))
                     && !record.is_done
                 {
-                    record.add(*message, decision, self.last, self.copy.view().rules());
+                    match truncated_range(&event, &self.copy.view()) {
+                        Some((from, last)) => {
+                            record.current_stage().repair.deletes.extend(indexes(from, last))
+                        }
+                        None => record.add(*message, decision, self.last),
+                    }
                 }
             }
             _ => {}
@@ -259,7 +265,7 @@ impl Observer {
     }
 
     fn describe_end(&self) -> Option<String> {
-        let end = explain(self.end.as_ref()?);
+        let end = explain_in(&self.copy.view(), self.end.as_ref()?);
         let has_revived = self.followers.values().any(|record| record.revival.is_some());
         let when =
             if has_revived && self.damaged().is_empty() { "Once all servers run," } else { "Then" };
@@ -407,11 +413,12 @@ impl FollowerRecord {
     }
 
     /// Records a decision that the follower has made about one of the leader's messages.
-    fn add(&mut self, message: MessageSummary, event: Event, leader_last: Index, rules: Rules) {
-        let (prev, count) = match message {
-            MessageSummary::Append { prev, count, .. } => (Some(prev.index), count),
-            MessageSummary::RoundHeartbeat { prev, .. } => (Some(prev.index), 0),
-            _ => (None, 0),
+    fn add(&mut self, message: MessageSummary, event: Event, leader_last: Index) {
+        let prev = match message {
+            MessageSummary::Append { prev, .. } | MessageSummary::RoundHeartbeat { prev, .. } => {
+                Some(prev.index)
+            }
+            _ => None,
         };
         match event {
             Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. } => {}
@@ -421,13 +428,6 @@ impl FollowerRecord {
                 for stage in &mut self.stages {
                     stage.accepted = None;
                 }
-            }
-            Event::Truncated { from, mut last, mine, theirs } => {
-                // With the rule off, the follower restores the entries beyond the append, but the event still lists them.
-                if mine != theirs && !rules.is_on(RuleName::ConflictRemovesSuffix) {
-                    last = last.min(Index(prev.unwrap_or_default().0 + count));
-                }
-                self.current_stage().repair.deletes.extend(indexes(from, last));
             }
             Event::Taken { first, last, .. } => {
                 self.current_stage().repair.appends.extend(indexes(first, last));
