@@ -1,0 +1,171 @@
+//! Joins the events of a server's step into one sentence, and fits it on a line.
+
+use super::is_turning_point;
+use super::series::{describe_rejections, is_rejection_series};
+use crate::raft::node::Event;
+use crate::raft::text::join_with;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::explain::wording::{Circumstances, Description, ShortReason, describe};
+use crate::sim::explain::{Explanation, is_ignored_reply};
+use crate::tui::feed::recurrence::Extension;
+use crate::tui::feed::rows::FeedRow;
+use crate::tui::toolkit::pen::columns;
+use crate::tui::view_model::View;
+
+/// One part of a step.
+pub(super) struct Clause<'a> {
+    pub(super) event: &'a ClusterEvent,
+    /// The event's index within the step.
+    pub(super) index: usize,
+    pub(super) explanation: Explanation,
+    text: String,
+    /// The form of `text` for a sentence that does not fit on its line.
+    pub(super) brief: String,
+    pub(super) importance: Importance,
+    /// Set if the event is a refusal, and the sentence has to give its reason.
+    pub(super) refusal: Option<ShortReason>,
+    /// Whether the Now pane gives the event's reason.
+    pub(super) is_explained: bool,
+}
+
+/// The importance of an event within its step, lowest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Importance {
+    /// The event only leads up to the rest of the step.
+    Preliminary,
+    Ordinary,
+    TurningPoint,
+    Deletion,
+    RuleOff,
+}
+
+pub(super) fn step_clauses<'a>(
+    view: &View<'_>,
+    run: &dyn Circumstances,
+    row: &FeedRow,
+    step: &[&'a ClusterEvent],
+    explained: &[EventId],
+) -> Vec<Clause<'a>> {
+    let step_has = |predicate: fn(&Event) -> bool| {
+        step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if predicate(event)))
+    };
+    let adopts_term = step_has(|event| matches!(event, Event::TermAdopted { .. }));
+    let is_campaign = step_has(|event| matches!(event, Event::Campaign { .. }));
+    let mut clauses = Vec::with_capacity(step.len());
+    for (index, &event) in step.iter().enumerate() {
+        let is_explained = explained.contains(&event.id);
+        let Description { explanation, detail, refusal, is_deletion } =
+            describe(event, run, row.wording());
+        let is_common = |detail: &String| {
+            counterparts(view, row, index).all(|other| other.detail.as_ref() == Some(detail))
+        };
+        let detail = detail.filter(is_common);
+        let ending = detail.as_deref().or_else(|| first_use_citation(view, event));
+        let [mut text, brief] = match event.fact {
+            Fact::Node(Event::AppendRefused { from, .. })
+                if is_rejection_series(view, row, event) =>
+            {
+                describe_rejections(view, row, from, is_explained)
+            }
+            _ => [&explanation.what, &explanation.brief]
+                .map(|phrase| ending.map_or_else(|| phrase.clone(), |it| format!("{phrase} {it}"))),
+        };
+        // Another clause names the term already.
+        if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
+            text.clone_from(&brief);
+        }
+        let refusal = refusal.filter(|_| !is_explained);
+        let importance = importance(event, is_deletion);
+        clauses.push(Clause {
+            event,
+            index,
+            explanation,
+            text,
+            brief,
+            importance,
+            refusal,
+            is_explained,
+        });
+    }
+    if is_campaign {
+        // Omit the obvious: every candidate votes for itself, and then has one vote.
+        clauses.retain(|clause| clause.importance > Importance::Preliminary);
+    }
+    // Omit clauses that another clause implies. For example, "appends" implies that the entry has too few copies to
+    // commit, and "wins" implies that a vote was counted.
+    let answers_client = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
+    let appends = step_has(|event| matches!(event, Event::Appended { .. }));
+    let wins = step_has(|event| matches!(event, Event::Leader { .. }));
+    let accepts_entries = step_has(|event| matches!(event, Event::Taken { .. }));
+    clauses.retain(|clause| match clause.event.fact {
+        _ if clause.event.off.is_some() => true,
+        _ if is_ignored_reply(clause.event) => !adopts_term,
+        Fact::Node(Event::CommitHeld { .. }) => !appends,
+        Fact::Node(Event::ReadProved { .. }) => !answers_client,
+        Fact::Node(Event::VoteCounted { .. }) => !wins,
+        Fact::Node(Event::Follows { .. }) => !accepts_entries,
+        _ => true,
+    });
+    clauses.dedup_by(|next, previous| next.text == previous.text);
+    clauses
+}
+
+/// The wording of the event at `index` in the steps of the row's other servers.
+pub(super) fn counterparts(
+    view: &View<'_>,
+    row: &FeedRow,
+    index: usize,
+) -> impl Iterator<Item = Description> {
+    let events =
+        row.others.iter().filter_map(move |start| view.simulation.feed().get(start + index));
+    events.map(|event| describe(event, view.simulation, row.wording()))
+}
+
+/// Joins the clauses into one phrase, each refusal with its reason.
+pub(super) fn join_clauses(clauses: &[Clause<'_>]) -> String {
+    // Only the last clause can have its reason after a colon; the others need parentheses.
+    let with_reason = |(index, clause): (usize, &Clause<'_>)| match &clause.refusal {
+        Some(reason) if index + 1 == clauses.len() => format!("{}: {}", clause.text, reason.text),
+        Some(reason) => format!("{} ({})", clause.text, reason.text),
+        None => clause.text.clone(),
+    };
+    join_with("and", clauses.iter().enumerate().map(with_reason))
+}
+
+/// Switches to the brief forms if several clauses, or a refusal with its reason, do not fit on a line.
+pub(super) fn shorten_to_fit(clauses: &mut [Clause<'_>], width: u16) {
+    let may_shorten = clauses.len() > 1 || clauses.iter().any(|clause| clause.refusal.is_some());
+    if may_shorten && columns(&join_clauses(clauses)) > width {
+        for clause in clauses {
+            clause.text.clone_from(&clause.brief);
+        }
+    }
+}
+
+/// The citation that follows the first use of a feature that Figure 2 lacks.
+fn first_use_citation(view: &View<'_>, event: &ClusterEvent) -> Option<&'static str> {
+    let extension = Extension::of(event)?;
+    let feed = view.simulation.feed();
+    let mut events = (0..feed.len()).filter_map(|position| feed.get(position));
+    let first_use = events.find(|it| Extension::of(it) == Some(extension))?;
+    (first_use.id == event.id).then(|| extension.citation())
+}
+
+fn importance(event: &ClusterEvent, is_deletion: bool) -> Importance {
+    match event.fact {
+        _ if event.off.is_some() => Importance::RuleOff,
+        _ if is_deletion => Importance::Deletion,
+        _ if is_turning_point(event) => Importance::TurningPoint,
+        Fact::Node(Event::VoteGranted { to, .. }) if Some(to) == event.node => {
+            Importance::Preliminary
+        }
+        Fact::Node(
+            Event::TermAdopted { .. }
+            | Event::Follows { .. }
+            | Event::VoteCounted { .. }
+            | Event::PrevoteCounted { .. },
+        ) => Importance::Preliminary,
+        _ => Importance::Ordinary,
+    }
+}

@@ -1,0 +1,249 @@
+//! Chooses the reason that is shown for a row.
+
+use super::clauses::{Clause, counterparts};
+use super::series::{hides_retries, is_delay_series, request_names};
+use super::{StepWords, events_of, receivers};
+use crate::raft::ids::NodeId;
+use crate::raft::node::Event;
+use crate::raft::node::event::words::{Actor, Wording};
+use crate::raft::node::event::{AppendDenial, CampaignCause};
+use crate::sim::check::{Invariant, has_too_few_votes};
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::reason_form::ReasonForm;
+use crate::sim::cluster::event::{Fact, Outcome, UnknownReason};
+use crate::sim::explain::wording::disk_write::DiskWrite;
+use crate::sim::explain::wording::{Circumstances, explain_in, loss_reason};
+use crate::sim::explain::{Explanation, has_obvious_reason};
+use crate::tui::view_model::View;
+use crate::tui::view_model::deletions::Deletion;
+use crate::tui::view_model::log_check::describe_back_off;
+
+/// The actors that a reason need not name.
+const USERS: [Actor; 2] = [Actor::You, Actor::Person];
+
+/// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
+/// is truncated.
+#[derive(Default)]
+pub(crate) struct CitedReason {
+    text: String,
+    section: Option<&'static str>,
+    /// Whether it says what a server needs, such as a number of votes.
+    pub(crate) states_requirement: bool,
+    /// Lets the Why pane leave out "because you asked for it".
+    form: ReasonForm,
+}
+
+impl CitedReason {
+    fn plain(text: String) -> Self {
+        Self::citing(text, None)
+    }
+
+    fn citing(text: String, section: Option<&'static str>) -> Self {
+        Self { text, section, ..Self::default() }
+    }
+
+    /// ` (§5.3)`, or nothing.
+    pub(crate) fn citation(&self) -> String {
+        self.section.map_or(String::new(), |section| format!(" ({section})"))
+    }
+
+    pub(crate) fn full_text(&self) -> String {
+        format!("{}{}", self.text, self.citation())
+    }
+}
+
+impl<'a> StepWords<'a> {
+    /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
+    /// rejection.
+    pub(crate) fn second_line(&self) -> Option<CitedReason> {
+        // The delays may have different causes, so none is shown.
+        if is_delay_series(self.row, self.first) {
+            return None;
+        }
+        // An event that is due to a rule being off always shows its reason.
+        let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
+            return Some(self.cited_reason());
+        };
+        let event = main.event;
+        if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
+            if main.is_explained {
+                let verb = if deletion.is_single() { "was" } else { "were" };
+                let text = format!("{} {verb} never committed", deletion.range());
+                return deletion.was_never_committed().then(|| CitedReason::plain(text));
+            }
+            return Some(self.deletion_reason(main, deletion));
+        }
+        if let Fact::Written { .. } = event.fact
+            && let Some(server) = self.server_with_stalled_disk()
+        {
+            return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
+        }
+        let cited = |text| CitedReason::citing(text, main.explanation.section());
+        match event.fact {
+            Fact::Node(Event::AppendRefused {
+                from,
+                prev,
+                why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
+                ..
+            }) if self.row.others.is_empty()
+                && self.view.shows().explanations
+                && !has_changed_role(self.view, from, event) =>
+            {
+                let follower = event.node?;
+                let next_try = self
+                    .view
+                    .repair_checks()
+                    .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
+                    .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
+                Some(cited(next_try))
+            }
+            _ if main.is_explained || has_obvious_reason(event) => None,
+            _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
+            Fact::Node(Event::Leader { votes, members, .. })
+                if were_all_rules_on(self.view, event) =>
+            {
+                let text = format!("because {} of {members} votes is a majority", votes.len());
+                Some(CitedReason::citing(text, Some("§5.2")))
+            }
+            Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
+            // With a rule off, a reply may not wait for the disk.
+            Fact::Written { .. } if were_all_rules_on(self.view, event) => {
+                match DiskWrite::of(event, self.run, Wording::ONE) {
+                    Some(DiskWrite { delays_reply: true, due, .. }) => {
+                        Some(CitedReason::plain(format!(
+                            "and cannot reply before that write finishes, which is due at tick {due}"
+                        )))
+                    }
+                    _ => Some(self.cited_reason()),
+                }
+            }
+            // The user already knows who pressed the key.
+            Fact::Node(Event::Campaign { why: CampaignCause::Asked, .. })
+                if USERS.contains(&self.view.simulation.actor(event)) =>
+            {
+                None
+            }
+            _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
+                // Do not repeat the part of the reason that is in the row.
+                Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
+                _ => {
+                    let reason = self.cited_reason();
+                    let text = reason.form.without_cause(reason.text)?;
+                    Some(CitedReason { text, form: ReasonForm::Own, ..reason })
+                }
+            },
+        }
+    }
+
+    /// One of the row's servers whose writes wait for a disk that does not sync.
+    fn server_with_stalled_disk(&self) -> Option<NodeId> {
+        let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
+        std::iter::once(self.first).chain(others).find_map(|event| {
+            let Fact::Written { save, .. } = event.fact else { return None };
+            let node = self.view.cluster.node(event.node?)?;
+            (!node.syncs() && node.is_save_pending(save)).then(|| node.id())
+        })
+    }
+
+    fn deletion_reason(&self, clause: &Clause<'_>, deletion: Deletion<'_>) -> CitedReason {
+        let Clause { event, explanation, .. } = clause;
+        if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
+            return CitedReason::plain(deletion.reason());
+        }
+        if !deletion.was_never_committed() {
+            return self.cited_reason();
+        }
+        let text = format!("{}, and was never committed", explanation.because);
+        CitedReason::citing(text, explanation.section())
+    }
+
+    /// The clause that the reason is about.
+    fn main_clause(&self) -> Option<&Clause<'a>> {
+        self.clauses.iter().max_by_key(|clause| clause.importance)
+    }
+
+    /// Whether a clause has the same reason on all of the row's servers.
+    fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
+        counterparts(self.view, self.row, clause.index)
+            .all(|other| other.explanation.because == clause.explanation.because)
+    }
+
+    /// `because ...`, with the section of the paper.
+    pub fn reason(&self) -> String {
+        self.cited_reason().full_text()
+    }
+
+    fn cited_reason(&self) -> CitedReason {
+        let Self { view, row, first, .. } = *self;
+        if let Some(invariant) = row.alarm {
+            let mut violations = view.simulation.violations().iter();
+            let violation = violations
+                .find(|violation| violation.event == first.id && violation.invariant == invariant);
+            let text = violation.map(|violation| format!("because {violation}"));
+            let states_requirement =
+                invariant == Invariant::ElectedByQuorum && has_too_few_votes(first);
+            return CitedReason {
+                states_requirement,
+                ..CitedReason::plain(text.unwrap_or_default())
+            };
+        }
+        if let Fact::Lost { .. } = first.fact {
+            let to = receivers(view, row, first).into_iter().collect();
+            let because = loss_reason(first, self.run, to);
+            let note =
+                if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
+            return CitedReason::plain(format!("because {because}{note}"));
+        }
+        if let Fact::Answered { outcome: Outcome::Unknown(why), .. } = first.fact
+            && row.events > 1
+        {
+            let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
+            let requests = request_names(view, &events_of(view, row));
+            return CitedReason::plain(format!(
+                "because it {verb} before it could answer {requests}, so the clients do not know what became of them"
+            ));
+        }
+        let Some(main) = self.main_clause() else { return CitedReason::default() };
+        if !self.has_common_reason(main) {
+            let explanation = explain_in(self.run, main.event);
+            // The servers' reasons differ, so name the server whose reason this is.
+            let brief = Explanation { what: explanation.brief.clone(), ..explanation };
+            let text = format!("{} {}", brief.sentence(), brief.reason());
+            let states_requirement = brief.states_requirement(main.event, Wording::ONE);
+            return CitedReason {
+                states_requirement,
+                ..CitedReason::citing(text, brief.section())
+            };
+        }
+        let explanation = &main.explanation;
+        let section = explanation.section();
+        let states_requirement = explanation.states_requirement(main.event, row.wording());
+        // An answer to a client is a consequence of the main clause, so the same reason covers both.
+        let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
+        if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
+            let form = view.simulation.form_of_user_reason(main.event);
+            return CitedReason { text: explanation.reason(), section, states_requirement, form };
+        }
+        // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
+        let text = match main.event.fact {
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => {
+                explanation.because.clone()
+            }
+            _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
+        };
+        CitedReason { states_requirement, ..CitedReason::citing(text, section) }
+    }
+}
+
+/// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
+fn has_changed_role(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> bool {
+    let changes = view.simulation.feed().timeline().role_changes();
+    changes.take_while(|change| change.is_after(event.id)).any(|change| change.server == server)
+}
+
+/// Whether all rules were on at an event, and have been ever since.
+fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let mut later = view.simulation.feed().newest_first().take_while(|later| later.id > event.id);
+    view.cluster.rules().all_hold()
+        && !later.any(|later| matches!(later.fact, Fact::RuleSet { .. }))
+}
