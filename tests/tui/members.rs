@@ -39,7 +39,7 @@ fn a_leadership_transfer_shows_its_target_and_the_missing_entries() {
     window
         .line("submit z=3")
         .line("why r4")
-        .sees("refuses r4")
+        .sees("s1 refuses z=3")
         .sees("s1 is handing its leadership");
     window.line("tick 11").misses("LEADER to");
 }

@@ -132,7 +132,7 @@ const TABLE: &[Case] = &[
     case(
         "set election off; elect s1; settle; isolate s1 s2; submit s1 set x 1",
         NotAnswered(RequestId(1)),
-        &["r1 is waiting at s1 until #2", "next: heal: s1 answers r1 with ok in"],
+        &["r1 is waiting at s1 until #2", "next: heal: s1 answers x=1 with ok in"],
         &["next: tick"],
     ),
     case(

@@ -92,7 +92,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
     ] {
         window.sees(line);
     }
-    window.misses("nextIndex back").misses("cannot commit").misses("follows s1");
+    window.misses("nextIndex back").misses("cannot advance").misses("follows s1");
     window.sized(80, 25).sees("s6 rejects 5 appends; last: #6 has term 4, not 5");
 }
 

@@ -60,7 +60,9 @@ fn at_a_text_why_explains_the_main_event_since_the_text_before() {
     window.keys(&"PgDn ".repeat(6)).sees("s5 deletes #11-12").misses("is a majority");
     window.keys(&"PgDn ".repeat(3)).sees("because it counts 4 copies");
     let mut window = TestWindow::shipped("figure-8");
-    window.keys(&"PgDn ".repeat(6)).sees("s1 cannot commit #2");
+    window
+        .keys(&"PgDn ".repeat(6))
+        .sees("s1 cannot advance its commitIndex yet: #2 is from term 2");
     window.keys(&"PgDn ".repeat(4)).sees("s2 s3 s4 commit #2-3");
 }
 

@@ -293,12 +293,12 @@ fn a_leader_of_a_lower_term_is_stale_even_if_it_reaches_the_others() {
 fn the_count_of_copies_is_updated_until_the_entry_commits() {
     let mut window = committed();
     window.line("partition s1 s2 | s3 s4 s5").line("submit s1 set x 2");
-    window.sees("because it counts 1 copy (s1) and needs 3");
-    window.line("settle").sees("because it counts 2 copies (s1 s2) and needs 3");
+    window.sees("because it counts 1 copy (s1) of #3 and needs 3");
+    window.line("settle").sees("because it counts 2 copies (s1 s2) of #3 and needs 3");
     let mut window = committed();
     let rows = rows_of_why(&mut window);
     window.line("submit s1 set x 2").line("settle").sees("s1 commits #3");
-    assert_eq!(window.reading_column().matches("cannot commit #3").count(), 0, "{rows}");
+    assert_eq!(window.reading_column().matches("cannot advance").count(), 0, "{rows}");
 }
 
 /// The open answers, as one line.

@@ -78,7 +78,7 @@ fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     let mut window = TestWindow::shipped("figure-8");
     window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 9));
     window.size = (80, 28);
-    let held = "s5 cannot commit #2 yet";
+    let held = "s5 cannot advance its commitIndex yet";
     assert_eq!(window.sees(held).shown().matches(held).count(), 1, "{}", window.shown());
 }
 

@@ -252,7 +252,7 @@ impl CommitHold {
     pub(super) fn clause(self, index: Index, term: Term, holders: NodeSet) -> String {
         match self {
             Self::Minority { needed } => {
-                format!("for #{index}, it counts {} and needs {needed}", copies(holders))
+                format!("it counts {} of #{index} and needs {needed}", copies(holders))
             }
             Self::OldTerm { current } => format!(
                 "it counts a majority ({}), but #{index} is from term {term}, not from term {current}",

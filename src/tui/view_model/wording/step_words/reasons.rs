@@ -12,7 +12,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{Fact, Outcome, UnknownReason};
 use crate::sim::explain::wording::disk_write::DiskWrite;
-use crate::sim::explain::wording::{Circumstances, explain_in, loss_reason};
+use crate::sim::explain::wording::{explain_in, loss_reason};
 use crate::sim::explain::{Explanation, has_obvious_reason};
 use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
@@ -93,6 +93,7 @@ impl<'a> StepWords<'a> {
                 let next_try = self
                     .view
                     .repair_checks()
+                    .filter(|checks| checks.leader == from)
                     .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
                     .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
                 Some(cited(next_try))
