@@ -72,6 +72,8 @@ pub mod reloading;
 pub mod saved;
 #[doc(hidden)]
 pub mod simulation;
+#[cfg(feature = "tui")]
+pub(crate) mod slide_show;
 #[doc(hidden)]
 pub mod story;
 #[doc(hidden)]

@@ -32,7 +32,7 @@ function ask(method, params = {}) {
 }
 
 const evaluate = async expression => (await ask('Runtime.evaluate', { expression, awaitPromise: true })).result.value;
-const KEYS = { PageDown: 34, Escape: 27, Enter: 13 };
+const KEYS = { PageUp: 33, PageDown: 34, End: 35, Home: 36, ArrowLeft: 37, ArrowUp: 38, ArrowRight: 39, ArrowDown: 40, Escape: 27, Enter: 13 };
 async function press(key) {
   const event = key in KEYS ? { key, code: key, windowsVirtualKeyCode: KEYS[key] } : { key, text: key };
   await ask('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
@@ -84,5 +84,5 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
   await display(1);
   await beforeLoading(stopwatch);
-  await study({ open: url => ask('Page.navigate', { url }), loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone });
+  await study({ open: url => ask('Page.navigate', { url }), loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask });
 })();

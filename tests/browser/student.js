@@ -4,6 +4,7 @@ const { mkdtempSync, readdirSync, rmSync } = require('fs');
 const { tmpdir } = require('os');
 const { join, resolve } = require('path');
 const { judgeTraces, dropOverHttp } = require('./author.js');
+const { useSlides } = require('./slides.js');
 
 /** Where the browser keeps all that it writes, and puts what it saves. */
 const folder = mkdtempSync(join(tmpdir(), 'granary-page-'));
@@ -34,9 +35,9 @@ function fail(why) {
  * Opens the page from its file, uses it, and ends the process. The browser can `open` an address, `loadAgain`, `evaluate`
  * an expression, `press` a key by its name, and `click` at a place. It knows the `requests` of the page. It may have
  * `figures` to tell after a key, change its `display`, `drop` files, reach this machine as `plainHost`, run a script
- * `beforeLoading`, and `becomePhone`: then a click is a tap.
+ * `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `ask` anything of its protocol.
  */
-async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, drop, plainHost, beforeLoading, becomePhone }) {
+async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask }) {
   const screen = () => evaluate(`document.getElementById('text')?.textContent ?? ''`);
   /** Waits until something is so, for at most a minute: the machine may be busy. */
   async function until(what, holds) {
@@ -140,6 +141,11 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);
   }
+  if (ask) {
+    await useSlides({ url, folder, open, loadAgain, evaluate, press, click, ask, until, sees });
+    await open(`${url}#lessons/figure-8`);
+    await sees('the page opens again', 'Figure 8');
+  }
   if (becomePhone) {
     await becomePhone();
     await loadAgain();
@@ -152,7 +158,7 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await loadAgain();
     await until('without WebAssembly it says so', async () => (await evaluate('document.body.innerText')).includes('needs WebAssembly'));
   }
-  const others = (await requests()).filter(request => request !== url && !/^(blob|data):/.test(request) && new URL(request).hostname !== plainHost);
+  const others = (await requests()).filter(request => ![url, `file://${folder}/deck.html`].includes(request) && !/^(blob|data):/.test(request) && new URL(request).hostname !== plainHost);
   if (others.length) fail(`it asked for ${others}`);
   else end(0);
 }

@@ -10,6 +10,8 @@ const LABEL: &str = BLANK.split_at(BLANK.len() - DIGITS).0;
 pub(crate) const PICTURE: &str = "picture";
 #[cfg(feature = "tui")]
 pub(crate) const RECORDING: &str = "recording";
+#[cfg(feature = "tui")]
+pub(crate) const SLIDES: &str = "slides";
 
 /// Replaces the first [`BLANK`] with the checksum of the text and of `context`, which is not stored.
 pub(crate) fn fill_in(text: &str, context: &str) -> String {

@@ -16,6 +16,7 @@ mod refusal;
 pub(crate) mod replacing;
 mod runs;
 mod saved_focus;
+mod slides;
 mod work;
 
 use crate::session::Simulation;

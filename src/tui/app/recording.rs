@@ -4,7 +4,7 @@ use super::frame::frame;
 use crate::raft::ids::Tick;
 use crate::raft::text::checksum;
 use crate::sim::history::Moment;
-use crate::tui::state::App;
+use crate::tui::state::{App, Medium};
 use crate::tui::toolkit::print::write_changes;
 use crate::tui::toolkit::svg::{ANSI_COLORS, DefaultColors, Picture};
 use ratatui::buffer::Buffer;
@@ -25,7 +25,9 @@ const TEXT_FRAME_TENTHS: u32 = 45;
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
     let tenths =
         if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
+    let medium = std::mem::replace(&mut app.ui.medium, Medium::Picture);
     let frame = frame(app, size);
+    app.ui.medium = medium;
     Picture { frame: if app.view().shows_only_logs() { cropped(&frame) } else { frame }, tenths }
 }
 
@@ -131,6 +133,7 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     app.ui.alarm = None;
     app.ui.prompt = None;
     app.ui.clear_status();
+    app.ui.medium = Medium::Picture;
     app.ui.follow();
     app.ui.start_clock();
     let stride = points.len().div_ceil(FRAMES_MAX);

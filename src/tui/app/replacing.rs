@@ -1,17 +1,17 @@
 //! Decides whether an existing file may be overwritten without asking, based on its contents. [`crate::user_files`]
 //! states the rule.
 
-use crate::raft::text::checksum::{self, PICTURE, RECORDING};
+use crate::raft::text::checksum::{self, PICTURE, RECORDING, SLIDES};
 use crate::session::Simulation;
 use crate::session::course::grading::compare_hand_ins;
 
-/// Whether `old` is identical to `new`, or both are unedited pictures or unedited recordings.
+/// Whether `old` is identical to `new`, or both are unedited exports of the same kind.
 ///
 /// A different saved run does not count, because it may be the only record of what the user did.
 pub(crate) fn is_superseded(old: &[u8], new: &str) -> bool {
     let Ok(old) = str::from_utf8(old) else { return false };
     let are_both_unedited = |kind| checksum::matches(old, kind) && checksum::matches(new, kind);
-    old == new || are_both_unedited(PICTURE) || are_both_unedited(RECORDING)
+    old == new || [PICTURE, RECORDING, SLIDES].into_iter().any(are_both_unedited)
 }
 
 /// What the user would lose if a file were replaced.

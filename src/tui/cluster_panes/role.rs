@@ -178,7 +178,8 @@ fn is_unaware_of_removal(view: &View<'_>, node: NodeView<'_>) -> bool {
 
 /// The leader's nextIndex for a follower whose log is being checked or repaired.
 fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
-    if !view.shows().repair_steps {
+    let shows = view.shows();
+    if !shows.repair_steps || (!shows.brief_details && shows_timers(view)) {
         return None;
     }
     if let Some(checks) = view.repair_checks() {

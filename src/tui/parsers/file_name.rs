@@ -6,12 +6,14 @@ use std::path::is_separator;
 pub(crate) const PLAY_EXTENSION: &str = ".play";
 pub(crate) const PICTURE_EXTENSION: &str = ".svg";
 pub(crate) const LOGS_PICTURE_EXTENSION: &str = ".logs.svg";
+pub(crate) const SLIDES_EXTENSION: &str = ".html";
 pub(crate) const RECORDING_EXTENSION: &str = ".cast";
 /// Each extension with its description.
-pub(crate) const FILE_TYPES: [(&str, &str); 4] = [
+pub(crate) const FILE_TYPES: [(&str, &str); 5] = [
     (PLAY_EXTENSION, "the run as a play that you can open again"),
     (PICTURE_EXTENSION, "this moment as a picture"),
     (LOGS_PICTURE_EXTENSION, "only the logs, for a slide"),
+    (SLIDES_EXTENSION, "the play or the run as slides, for a browser"),
     (RECORDING_EXTENSION, "the run up to here as a recording, for asciinema"),
 ];
 /// Extensions that people try for a picture or a recording.
@@ -63,6 +65,12 @@ pub(crate) fn split_extension(name: &str) -> (&str, &'static str) {
         Some(extension) => (&name[..name.len() - extension.len()], extension),
         None => (name, PLAY_EXTENSION),
     }
+}
+
+/// A file's name without its folder and its known extension.
+pub(crate) fn title(name: &str) -> &str {
+    let (stem, _) = split_extension(name);
+    stem.rsplit(is_separator).next().unwrap_or(stem)
 }
 
 /// Turns text into part of a file name: `Two leaders` becomes `two-leaders`.

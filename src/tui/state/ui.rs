@@ -15,7 +15,7 @@ use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
 use super::scene::SceneState;
 use super::status::{StatusDetails, StatusLine};
-use super::{AlarmDetails, DiagramChoice, LogSpace, Pane, PendingHandIn, released};
+use super::{AlarmDetails, DiagramChoice, LogSpace, Medium, Pane, PendingHandIn, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
 use crate::sim::check::Violation;
@@ -146,6 +146,7 @@ pub struct Ui {
     /// The presenter view is on.
     pub presents: bool,
     pub(crate) scene: SceneState,
+    pub(crate) medium: Medium,
     /// The presenter view is reduced to the logs.
     pub(crate) logs_only: bool,
     /// The zoomed Logs pane replaces the presenter view, to show a conflict's commands.
@@ -219,6 +220,7 @@ impl Default for Ui {
             is_textbook_mode: false,
             presents: false,
             scene: SceneState::default(),
+            medium: Medium::default(),
             logs_only: false,
             presents_zoomed: false,
             lecture: None,

@@ -5,6 +5,7 @@
 //! output.
 
 pub(crate) mod colors;
+pub(crate) mod deck;
 pub(crate) mod dots;
 pub(crate) mod edges;
 pub(crate) mod glyphs;

@@ -34,6 +34,9 @@ pub(crate) struct Disclosure {
     pub(crate) next_check: bool,
     /// The steps of a log repair: its checks, and the `nextIndex` beside a follower's role.
     pub(crate) repair_steps: bool,
+    /// What a running clock would replace before it can be read: the words on a check that is still to be made, and
+    /// `nextIndex` in place of the timers.
+    pub(crate) brief_details: bool,
     /// The log editor's verdict on the logs.
     pub(crate) log_verdict: bool,
     /// Requests that have been answered, on the client line.
@@ -82,14 +85,17 @@ impl Disclosure {
             // A check that was visible during the preceding note stays, because the question may refer to it.
             next_check: sees_all && (explanations || before_question.is_some()),
             repair_steps: !is_lecture,
+            brief_details: !ui.is_running,
             log_verdict: majority && !ui.preferences.hides_log_answers,
             // A request's outcome could be mistaken for the answer to the question.
             answered_requests: !matches!(simulation.page(), Some(Page::Question(_))),
             heartbeat_labels: !sees_all
                 || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
             steady_layout: has_texts,
-            repair_keys: !has_texts,
-            zoom_hints: !is_lecture,
+            repair_keys: !has_texts
+                && ui.medium.has_keys()
+                && !simulation.saved_run().is_some_and(|run| run.is_on_path()),
+            zoom_hints: !is_lecture && (ui.medium.has_keys() || !ui.presents),
             // A lesson shows no diagram unless the user opens one.
             lanes: !narrator.is_lesson(),
             events_after: narrator.last_setup_event(),

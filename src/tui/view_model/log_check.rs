@@ -153,8 +153,8 @@ impl LogCheck {
         }
     }
 
-    /// The caption beside a report on the RPC, which has the verdict: how nextIndex has moved, and what is compared.
-    fn captions_beside_report(&self, view: &View<'_>, leader: NodeId) -> Vec<String> {
+    /// A caption that says only how nextIndex has moved, and what is compared.
+    fn captions_without_verdict(&self, view: &View<'_>, leader: NodeId) -> Vec<String> {
         let link = format!("{leader}{}{}", view.theme.signs.next, self.follower);
         let fields = format!("prevLogIndex {}, prevLogTerm {}", self.prev.index, self.prev.term);
         // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
@@ -311,17 +311,17 @@ impl LogChecks {
         if described.is_in_senders_log {
             marks.push((self.leader, described.prev.index));
         }
-        let with_notes = self
-            .checks
-            .iter()
-            .filter(|check| check.is_done || check.follower == described.follower);
+        let shows_pending = view.shows().brief_details;
+        let with_notes = self.checks.iter().filter(|check| {
+            check.is_done || (shows_pending && check.follower == described.follower)
+        });
         let has_report = view.shows_rpc_outcome();
         Comparison {
             marks,
             receiver: described.follower,
             index: described.prev.index,
-            captions: if has_report {
-                described.captions_beside_report(view, self.leader)
+            captions: if has_report || !(described.is_done || shows_pending) {
+                described.captions_without_verdict(view, self.leader)
             } else {
                 described.captions(self.leader, view.theme)
             },

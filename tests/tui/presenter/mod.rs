@@ -1,5 +1,6 @@
 //! The presenter view and the lecture.
 
+mod clutter;
 mod lecture;
 mod scenes;
 mod view;

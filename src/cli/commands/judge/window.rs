@@ -43,7 +43,7 @@ pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
     }
     if args.wants_picture() || args.hand_out || args.from.is_some() {
         bail!(
-            "{}: --svg, --cast, --hand-out and --from are for plays; --print shows a trace as text",
+            "{}: --svg, --cast, --slides, --hand-out and --from are for plays; --print shows a trace as text",
             names[0]
         );
     }

@@ -3,6 +3,7 @@
 use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
 use crate::cli::commands::judge::options::TraceArgs;
 use crate::cli::values::{SpeedParser, memory, one_of, size};
+use clap::builder::ArgPredicate;
 use clap::{Args, ValueHint, value_parser};
 use granary::cluster::Setup;
 use granary::tui::pace::{SPEED_DEFAULT, SPEEDS};
@@ -61,16 +62,22 @@ pub struct WindowArgs {
     /// Write this moment, or a whole play, as a recording for asciinema
     #[arg(long, value_name = "FILE", group = "frame", hide_short_help = true, value_hint = ValueHint::FilePath)]
     pub cast: Option<PathBuf>,
-    /// Size of the printed frame, in columns and lines
-    #[arg(long, value_name = "WxH", default_value = "120x40", value_parser = size, requires = "frame", hide_short_help = true)]
+    /// Write a play or a run as slides, in one HTML file
+    #[arg(long, value_name = "FILE", group = "frame", conflicts_with_all = ["from", "logs_only"], hide_short_help = true,
+        value_hint = ValueHint::FilePath)]
+    pub slides: Option<PathBuf>,
+    /// Size of the printed frame, in columns and lines [default: 120x40, or 80x24 for slides]
+    #[arg(long, value_name = "WxH", default_value = "120x40", default_value_if("slides", ArgPredicate::IsPresent, "80x24"),
+        value_parser = size, requires = "frame", hide_default_value = true, hide_short_help = true)]
     pub size: (u16, u16),
     /// Run the clock at this speed
     #[arg(long, value_name = "LABEL", default_value = SPEEDS[SPEED_DEFAULT].label, hide_short_help = true,
         value_parser = SpeedParser)]
     pub speed: &'static str,
     /// Limit the memory of the run, such as 512M or 4G. Near the limit, going back takes longer; at the limit, the run
-    /// pauses
-    #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory, hide_short_help = true)]
+    /// pauses [default: 1G]
+    #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory, hide_default_value = true,
+        hide_short_help = true)]
     pub memory: u64,
     /// Use colours: if the terminal has them, or always
     #[arg(long, value_name = "WHEN", default_value = "auto", hide_short_help = true, value_parser = one_of([
@@ -107,7 +114,7 @@ impl WindowArgs {
     }
 
     pub fn wants_picture(&self) -> bool {
-        self.svg.is_some() || self.cast.is_some()
+        self.svg.is_some() || self.cast.is_some() || self.slides.is_some()
     }
 }
 

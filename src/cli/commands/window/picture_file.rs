@@ -1,4 +1,4 @@
-//! Checks and writes the file for `--svg` or `--cast`. `format` is both the option's name and the file's extension.
+//! Checks and writes the file for `--svg`, `--cast` or `--slides`. `format` is the file's extension.
 
 use crate::cli::output;
 use crate::cli::sources::{self, display_name};
@@ -11,7 +11,7 @@ use std::path::Path;
 
 /// Fails if writing `file` would overwrite a play, or if its folder is missing. Without an input, it also rejects a
 /// play's name, as in `--svg figure-7`, which was probably meant as the input.
-pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
+pub(super) fn check(file: &Path, option: &str, format: &str, has_input: bool) -> Result<()> {
     let name = display_name(file.as_os_str());
     let is_play = if files::is_stdout(file) {
         false
@@ -22,25 +22,25 @@ pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     };
     ensure!(
         !is_play,
-        "{name} is a play, but --{format} takes the name of the file to write. To draw the play, run `granary-tui {} --{format} {}`",
+        "{name} is a play, but --{option} takes the name of the file to write. To draw the play, run `granary-tui {} --{option} {}`",
         shell_word(&name),
         shell_word(&display_name(file.with_extension(format).as_os_str()))
     );
     files::check_folder(file).with_context(|| format!("{name} cannot be written"))
 }
 
-/// Whether `file` is an existing `.play` file, unless its contents show that `--svg` or `--cast` wrote it.
+/// Whether `file` is an existing `.play` file, unless its contents show that one of these options wrote it.
 fn holds_play(file: &Path) -> bool {
     let has_play_extension =
         file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"));
     has_play_extension && file.is_file() && !starts_like_picture(file)
 }
 
-/// Whether a file begins as an SVG picture does, or as a recording with its JSON header.
+/// Whether a file begins as an SVG picture or an HTML page does, or as a recording with its JSON header.
 fn starts_like_picture(file: &Path) -> bool {
     let mut start = [0; 4];
     File::open(file).and_then(|mut file| file.read_exact(&mut start)).is_ok()
-        && (&start == b"<svg" || start[0] == b'{')
+        && (&start == b"<svg" || &start == b"<!DO" || start[0] == b'{')
 }
 
 /// Writes the file, and warns if its extension suggests another format.

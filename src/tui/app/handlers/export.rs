@@ -1,4 +1,4 @@
-//! Export of a run: copying the command that reopens it, and saving it as a play, a picture or a recording.
+//! Export of a run: copying the command that reopens it, and saving it as a play, a picture, slides or a recording.
 //!
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
@@ -6,19 +6,19 @@ use crate::session::saved::saving::{open_at_end, replay_line, replay_statements,
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
+use crate::tui::app::slides;
 use crate::tui::cluster_panes::logs::slide::slide;
 use crate::tui::features::lesson::hand_in;
 use crate::tui::features::prompt;
 use crate::tui::parsers::file_name::{
     self, LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, PLAY_EXTENSION, RECORDING_EXTENSION,
-    is_file_name, next_name, split_extension,
+    SLIDES_EXTENSION, is_file_name, next_name, split_extension,
 };
 use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
 use crate::tui::view_model::KeyResult;
-use std::path::is_separator;
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,17 +64,23 @@ impl App {
         slide(&self.view()).to_svg(DefaultColors::of(palette))
     }
 
-    /// Renders this moment as a picture, or the run as a recording, if the name has that extension.
-    fn render_for_extension(&self, name: &str) -> Option<String> {
-        let size = (self.layout.area.width, self.layout.area.height);
-        let palette = self.ui.preferences.theme.palette;
+    /// A copy of the window to draw a file from.
+    fn copy_for_export(&self) -> Self {
         let mut app = self.clone();
         app.ui.prompt = None;
         app.ui.clear_status();
         // Ignore this terminal's limits, because the file will be viewed elsewhere.
         let is_ascii = false;
-        app.ui.preferences.theme = Theme::new(palette, is_ascii);
+        app.ui.preferences.theme = Theme::new(self.ui.preferences.theme.palette, is_ascii);
         app.ui.preferences.set_background_color(None);
+        app
+    }
+
+    /// Renders this moment as a picture, or the run as a recording, if the name has that extension.
+    fn render_for_extension(&self, name: &str) -> Option<String> {
+        let size = (self.layout.area.width, self.layout.area.height);
+        let palette = self.ui.preferences.theme.palette;
+        let mut app = self.copy_for_export();
         if name.ends_with(LOGS_PICTURE_EXTENSION) {
             Some(app.into_slide(Palette::Light))
         } else if name.ends_with(RECORDING_EXTENSION) {
@@ -97,9 +103,12 @@ impl App {
             return Err(format!(
                 "there is no run to save, only a slide: type {stem}{LOGS_PICTURE_EXTENSION}"
             ));
+        } else if name.ends_with(SLIDES_EXTENSION) {
+            let ends_here = false;
+            self.copy_for_export().slides(slides::DEFAULT_SIZE, ends_here)?
         } else {
-            let title = stem.rsplit(is_separator).next().unwrap_or(stem);
-            saved_text(&self.simulation, title).map_err(|error| error.to_string())?
+            saved_text(&self.simulation, file_name::title(&name))
+                .map_err(|error| error.to_string())?
         };
         let overwrite = self.ui.is_overwrite_confirmed(&name);
         self.ui.hand_in = None;

@@ -130,7 +130,9 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
             let stops = simulation.saved_run().map(|run| run.stops_at_end());
             let mut rows = saved_run_rows(view, stops.unwrap_or_default());
             let end = "This is where the run ended. Carry on from here, or press n to read it again from the start.";
-            rows.extend(paragraphs(end));
+            if view.ui.medium.slide().is_none() {
+                rows.extend(paragraphs(end));
+            }
             rows
         }
         Page::Own(_) => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),

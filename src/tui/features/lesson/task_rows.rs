@@ -14,6 +14,9 @@ const UNLIMITED: u64 = u64::MAX;
 const LOOK_AHEAD_TICKS: u64 = 60;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
+    if view.ui.medium.slide().is_some() {
+        return Vec::new();
+    }
     let simulation = view.simulation;
     let Some(attempt) = &simulation.attempt() else { return Vec::new() };
     let state = attempt.state();

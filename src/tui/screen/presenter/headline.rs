@@ -20,8 +20,14 @@ const WIDTH_FOR_CLOCK: u16 = 72;
 /// Columns that a headline takes besides its text: a gap, and a space on each side.
 const HEADLINE_PADDING: usize = 3;
 
-/// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
-pub(super) fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Buffer) {
+/// Draws the headline: current and stale leaders or the state of the election, and the position in the play. Returns
+/// whether all of it fits.
+pub(super) fn draw_headline(
+    view: &View<'_>,
+    offers_zoom: bool,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> bool {
     let theme = view.theme;
     let what_if = header::what_if_field(view, area.width);
     let (area, right) = split_left(area, area.width - cells(what_if.width()));
@@ -34,7 +40,7 @@ pub(super) fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buff
         status.push_str("SLOW  ");
     } else if view.ui.is_running {
         status.push_str("clock running  ");
-    } else if view.simulation.page() == Some(Page::Introduction) {
+    } else if view.simulation.page() == Some(Page::Introduction) && view.ui.medium.has_keys() {
         status.push_str("n: next  ");
     } else if view.has_gone_back() {
         let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
@@ -45,11 +51,16 @@ pub(super) fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buff
     {
         let _ = write!(status, "{} votes win ", tally.needed());
     }
-    if let Some(texts) = view.simulation.text_counts() {
-        let _ = write!(status, "{} of {} ", texts.told, texts.all);
-    }
     if offers_zoom {
         let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
+    }
+    if let Some((number, count)) = page_counter(view) {
+        // After other words, the numbers would read as a count of votes.
+        if !status.is_empty() {
+            let divider = if theme.is_ascii() { '|' } else { '│' };
+            status = format!("{} {divider} ", status.trim_end());
+        }
+        let _ = write!(status, "{number} of {count} ");
     }
     let mut status_with_clock = status.clone();
     if area.width >= WIDTH_FOR_CLOCK
@@ -75,12 +86,22 @@ pub(super) fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buff
         status = status_with_clock;
     }
 
+    let fits = headlines_fit(&parts, &status, area.width);
     let left = Rect { width: area.width.saturating_sub(columns(&status) + 1), ..area };
     let mut pen = Pen::on(buffer, left, 0, theme);
     for (text, style) in parts {
         pen.skip(1).text(&format!(" {text} "), style);
     }
     Pen::on(buffer, area, 0, theme).go_to(left.width + 1).text(&status, theme.label());
+    fits
+}
+
+/// The number of this page or slide, and how many there are.
+fn page_counter(view: &View<'_>) -> Option<(usize, usize)> {
+    match view.ui.medium.slide() {
+        Some(slide) => Some((slide.number, slide.count)),
+        None => view.simulation.text_counts().map(|texts| (texts.told, texts.all)),
+    }
 }
 
 fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> bool {

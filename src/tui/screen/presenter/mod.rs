@@ -5,6 +5,7 @@
 //! only the logs.
 
 mod headline;
+pub(crate) mod slide;
 mod text;
 
 use super::bars::footer;
@@ -59,39 +60,59 @@ pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     }
 }
 
+/// The room that a frame had for its words.
+#[derive(Default)]
+pub(crate) struct Drawn {
+    /// Empty if the frame has no text.
+    text_area: Rect,
+    is_headline_cut: bool,
+}
+
 /// Draws the whole window except for the footer.
-pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) -> Drawn {
     if view.ui.shown_answers().is_some() {
         panes::draw(view, layout, buffer);
-        return;
+        return Drawn::default();
     }
     let area = Rect { height: layout.area.height - layout.footer.height, ..layout.area };
     if view.shows_only_logs() {
         logs::draw_untitled(view, TableKind::LogsOnly, area, Rect::ZERO, buffer);
-        return;
+        return Drawn::default();
     }
     let (headline, rest) = split_top(area, 1);
-    draw_headline(view, offers_zoom(view, layout), headline, buffer);
-    match view.ui.scene.shown {
-        _ if view.ui.zoom => panes::draw(view, layout, buffer),
+    let is_headline_cut = !draw_headline(view, offers_zoom(view, layout), headline, buffer);
+    let text_area = match view.ui.scene.shown {
+        _ if view.ui.zoom => {
+            panes::draw(view, layout, buffer);
+            Rect::ZERO
+        }
         Some(Scene::Election) => {
             let ElectionAreas { ring, text } = ElectionAreas::of(layout);
             (network::PANE.draw)(view, ring, buffer);
-            draw_scene_text(view, layout, text, buffer);
+            draw_scene_text(view, layout, text, buffer)
         }
         Some(Scene::Repair) => {
             let height = logs::repair::draw(view, rest, buffer);
-            draw_scene_text(view, layout, split_top(rest, height).1, buffer);
             if !footer::has_message(view, area.width) {
                 draw_offers(view, layout.footer, buffer);
             }
+            draw_scene_text(view, layout, split_top(rest, height).1, buffer)
         }
         Some(Scene::Overview) | None => draw_overview(view, layout, rest, buffer),
-    }
+    };
     if let Some(list) = view.list_beside_ring(layout) {
         wipe(list, buffer);
         network::messages::draw_beside_ring(view, Line::default(), list, buffer);
     }
+    Drawn { text_area, is_headline_cut }
+}
+
+fn fitted_text(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
+    let lines = match view.ui.medium.slide() {
+        Some(page) => slide::lines(view, page, area),
+        None => text_lines(view, area),
+    };
+    fit_lines(lines, area.height)
 }
 
 /// The part of a text's area that is above the list of messages, if there is one.
@@ -100,22 +121,25 @@ fn above_list(view: &View<'_>, layout: &Layout, text: Rect) -> Rect {
     list.map_or(text, |list| Rect { height: list.y.saturating_sub(text.y), ..text })
 }
 
-/// Draws the text beside the ring or below the logs. While a line is typed, its completions take precedence.
-fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) {
+/// Draws the text beside the ring or below the logs, and returns its area. While a line is typed, its completions take
+/// precedence.
+fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) -> Rect {
     if let Some(prompt) = &view.ui.prompt {
         if !prompt.candidates().is_empty() {
             wipe(layout.completions, buffer);
         }
-        return;
+        return Rect::ZERO;
     }
     let area = make_room_for_question(view, layout, area.inner(Margin::new(1, 0)), buffer);
     let area = above_list(view, layout, area);
-    for (row, line) in (0..area.height).zip(fit_lines(text_lines(view, area), area.height)) {
+    for (row, line) in (0..area.height).zip(fitted_text(view, area)) {
         Pen::on(buffer, area, row, view.theme).line(&line);
     }
+    area
 }
 
-fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) {
+/// Returns the text's area.
+fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) -> Rect {
     let (logs_area, below) = split_top(area, logs_height(view, layout));
     let (mut client_line, below) = split_top(below, 1);
     let has_deleted_entries =
@@ -138,7 +162,7 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
     // Completions replace the text.
     if view.ui.prompt.is_some() {
         draw_pane(left, buffer);
-        return;
+        return Rect::ZERO;
     }
 
     // A long text may use the footer's line.
@@ -156,7 +180,7 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         draw_pane(left, buffer);
     }
     let text = above_list(view, layout, make_room_for_question(view, layout, text, buffer));
-    let lines = fit_lines(text_lines(view, text), text.height);
+    let lines = fitted_text(view, text);
     // Leave a blank line below the client line, if there is room.
     let top = u16::from(cells(lines.len()) < text.height);
     if spare_lines > 0 && top + cells(lines.len()) < text.height {
@@ -166,6 +190,7 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);
     }
+    text
 }
 
 fn draw_offers(view: &View<'_>, footer: Rect, buffer: &mut Buffer) {
@@ -187,9 +212,11 @@ fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
 }
 
 /// Whether a text or a question overflows `area`. A task does not count, because it cannot be solved without the picture.
+/// Nor does a slide, which is enlarged instead.
 fn is_page_too_long(view: &View<'_>, area: Rect) -> bool {
     let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
     matches!(view.simulation.page(), Some(Page::Text(_) | Page::Question(_)))
+        && view.ui.medium.slide().is_none()
         && line_count() > usize::from(area.height)
 }
 

@@ -11,6 +11,7 @@ use super::theme::Palette;
 use crate::raft::text::checksum;
 use marks::{CELL_HEIGHT, CELL_WIDTH, Layer, MARGIN, Mark, format_tenths};
 use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 use ratatui::style::Color;
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write};
@@ -54,12 +55,6 @@ type Visibility = Vec<(usize, usize)>;
 /// Renders one SVG. Several frames make a looping animation.
 pub fn svg(pictures: &[Picture], defaults: DefaultColors) -> String {
     let Some(first) = pictures.first() else { return String::new() };
-    let area = first.frame.area;
-    let size = |cell_count: u16, cell_size: u32| {
-        format_tenths(u32::from(cell_count) * cell_size + 2 * MARGIN)
-    };
-    let (width, height) = (size(area.width, CELL_WIDTH), size(area.height, CELL_HEIGHT));
-
     let mut colors = Vec::new();
     let mut animations = Vec::new();
     let mut body = String::new();
@@ -83,7 +78,13 @@ pub fn svg(pictures: &[Picture], defaults: DefaultColors) -> String {
     }
     let background =
         format!("<rect width=\"100%\" height=\"100%\" rx=\"6\" fill=\"{}\"/>\n", defaults.ground);
-    document([width, height], &style, &(background + &body))
+    document(pixel_size(first.frame.area), &style, &(background + &body))
+}
+
+/// The width and the height of a frame's picture.
+pub(super) fn pixel_size(area: Rect) -> [impl Display; 2] {
+    [(area.width, CELL_WIDTH), (area.height, CELL_HEIGHT)]
+        .map(|(count, cell_size)| format_tenths(u32::from(count) * cell_size + 2 * MARGIN))
 }
 
 /// A whole SVG file, with its checksum.
@@ -172,7 +173,7 @@ impl Timeline {
 }
 
 /// Escapes a text that has no control characters. XML cannot represent U+FFFE and U+FFFF at all, so they are replaced.
-fn xml_text(text: &str) -> String {
+pub(super) fn xml_text(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
 }

@@ -1,0 +1,31 @@
+//! What a frame is drawn for.
+
+use crate::session::slide_show::SlideKind;
+
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Medium {
+    /// A screen, whose reader can press keys.
+    #[default]
+    Window,
+    /// An exported picture or recording.
+    Picture,
+    Slide(SlidePage),
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct SlidePage {
+    /// Counted from 1.
+    pub(crate) number: usize,
+    pub(crate) count: usize,
+    pub(crate) kind: SlideKind,
+}
+
+impl Medium {
+    pub(crate) fn has_keys(&self) -> bool {
+        matches!(self, Self::Window)
+    }
+
+    pub(crate) fn slide(&self) -> Option<&SlidePage> {
+        if let Self::Slide(page) = self { Some(page) } else { None }
+    }
+}

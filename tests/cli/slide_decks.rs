@@ -1,0 +1,218 @@
+//! The HTML slides that `--slides` and `W` write. `tests/browser/slides.js` uses them in a browser.
+
+use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, run};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{CONFLICT, after, chaos};
+use crate::support::window::sessions::write_session;
+use granary::play::Instruction;
+use granary::session::all_shipped;
+use granary::tui::input::{Key, KeyCode};
+use granary::tui::update::LoopRequest;
+use std::fs;
+
+struct Slide {
+    alt: String,
+    /// The picture's texts, without spaces.
+    drawn: String,
+}
+
+impl Slide {
+    fn shows(&self, words: &str) -> bool {
+        self.drawn.contains(&words.replace(' ', ""))
+    }
+}
+
+fn slides(html: &str) -> Vec<Slide> {
+    let slide = |line: &str| {
+        let (alt, picture) = line.split_once(" alt=\"")?.1.split_once('"')?;
+        let (_, body) = picture.split_once("/style")?;
+        let texts = body.split("%3E").filter_map(|part| part.split("%3C").next());
+        Some(Slide { alt: alt.to_owned(), drawn: texts.collect::<String>().replace(' ', "") })
+    };
+    html.lines().filter_map(slide).collect()
+}
+
+fn alts(html: &str) -> Vec<String> {
+    slides(html).into_iter().map(|slide| slide.alt).collect()
+}
+
+fn html(arguments: &[&str]) -> String {
+    let ran = run(&[arguments, &["--slides", "-"]].concat());
+    assert_eq!(ran.code, 0, "{arguments:?}: {}", ran.err);
+    ran.out
+}
+
+fn html_of_file(text: &str, options: &[&str]) -> String {
+    let folder = Folder::with(&[("mine.play", text.as_bytes())]);
+    html(&[&[&*folder.path_string("mine.play")], options].concat())
+}
+
+fn save(window: &mut TestWindow, name: &str) -> String {
+    match window.keys(&format!("W {name}")).press(Key::plain(KeyCode::Enter)) {
+        LoopRequest::Save { text, over: false, .. } => text,
+        _ => panic!("{name} is not saved:\n{}", window.shown()),
+    }
+}
+
+/// Checks that each slide has its number and its whole text, and names no key unless `source` does.
+fn assert_is_readable(html: &str, source: &str) {
+    let slides = slides(html);
+    for (number, slide) in (1..).zip(&slides) {
+        let Slide { alt, drawn } = slide;
+        assert!(!alt.is_empty(), "{drawn}");
+        assert!(slide.shows(&format!("{number} of {}", slides.len())), "{drawn}");
+        for word in alt.split([' ', '.', ',']).filter(|it| it.chars().all(char::is_alphanumeric)) {
+            assert!(slide.shows(word), "{word} of {alt} is not in {drawn}");
+        }
+        for hint in ["Press", "press", "n: next", "space:", "Keys:", "[z]", "[H]", "only the logs"]
+        {
+            assert!(!slide.shows(hint) || (source.contains(hint) && alt.contains(hint)), "{drawn}");
+        }
+    }
+}
+
+#[test]
+fn every_built_in_play_has_a_slide_for_each_page() {
+    for shipped in all_shipped().step_by(short_or_long(7, 1)) {
+        let play = shipped.play().expect("it parses");
+        let html = html(&[shipped.name]);
+        let unconditional =
+            play.statements.iter().filter(|it| !matches!(it.what, Instruction::Only(..)));
+        let page_count = unconditional.filter(|it| it.what.words().is_some()).count();
+        assert!(slides(&html).len() > page_count.max(1), "{}", shipped.name);
+        assert_is_readable(&html, &format!("{play:?}"));
+    }
+    assert_is_readable(&html(&["practice-418"]), "");
+}
+
+#[test]
+fn a_play_that_fails_without_its_rule_ends_with_that_failure() {
+    let alts = alts(&html(&["rules/random-timeouts"]));
+    let [_, _, _, last] = &alts[..] else { panic!("{alts:#?}") };
+    assert!(last.starts_with("Without random-timeouts") && last.contains("no leader"), "{last}");
+}
+
+#[test]
+fn the_lecture_takes_less_than_a_megabyte() {
+    let size = html(&["lecture"]).len();
+    assert!(size < 1_000_000, "{size}");
+}
+
+#[test]
+fn answers_and_solutions_come_on_the_next_slide() {
+    let play = "cluster 3\nask \"Who?\" | \"Ann\" \"Never.\" | *\"Bob\"\nanswer \"Surely.\"\n\
+        goal leader s2 \"Elect it.\"\nhint \"Secret\"\nsolve: elect s2\nsolve: settle\n";
+    for ending in ["", "note \"Done.\""] {
+        let slides = slides(&html_of_file(&format!("{play}{ending}"), &[]));
+        let [title, question, answer, task, solution] = &slides[..] else {
+            panic!("{}", slides.len())
+        };
+        assert_eq!(title.alt, "mine");
+        assert!(question.shows("Ann") && question.shows("Bob"));
+        for words in ["Never", "Surely", "✓"] {
+            assert!(!question.shows(words) && answer.shows(words), "{words}");
+        }
+        assert_eq!(task.alt, "Elect it.");
+        assert!(solution.alt.contains("elect s2; settle") && solution.shows("s2 leads"));
+    }
+}
+
+#[test]
+fn a_long_text_is_shown_whole_at_any_size() {
+    let words: Vec<_> = (0..180).map(|number| format!("w{number}x")).collect();
+    let text = words.join(" ");
+    for size in ["1x1", "80x24", "200x12"] {
+        let play = format!("about \"{text}\"\ncluster 9\nnote \"{text}\"");
+        let html = html_of_file(&play, &["--size", size]);
+        assert_eq!(alts(&html), [format!("mine {text}"), text.clone()]);
+        assert_is_readable(&html, "");
+    }
+}
+
+#[test]
+fn size_and_theme_apply() {
+    let with = |options: &[&str]| html_of_file(PASSING_PLAY, options);
+    assert_eq!(with(&[]), with(&["--size", "80x24", "--theme", "dark"]));
+    assert_ne!(with(&[]), with(&["--size", "120x40"]));
+    assert!(with(&["--theme", "light"]).contains("background: #ffffff"));
+}
+
+#[test]
+fn a_run_has_the_same_slides_live_saved_and_as_a_session() {
+    let mut window = after(5, "note \"First\"");
+    window.line(CONFLICT).line("note \"Mine\"").line("heal; tick 30; crash s5; tick 2");
+    let moment = window.app.simulation.history().here();
+    let live = save(&mut window, "demo.html");
+    assert_eq!(window.app.simulation.history().here(), moment);
+    assert_is_readable(&live, "");
+    let live = alts(&live);
+    assert_eq!(live[..2], ["Raft with 5 servers", "First"]);
+    for words in ["Mine", "delete"] {
+        assert!(live.iter().any(|alt| alt.contains(words)), "{words}: {live:#?}");
+    }
+    assert!(live[live.len() - 1].contains("s5 crashes"), "{live:#?}");
+
+    let play = save(&mut window, "demo.play");
+    for options in [&[][..], &["--at", "end"]] {
+        let saved = alts(&html_of_file(&play, options));
+        assert_eq!(saved[0], "demo");
+        assert_eq!(saved[1..], live[1..]);
+    }
+    assert!(alts(&html_of_file(&play, &["--at", "tick 3"])).len() < live.len());
+    let mut session = String::new();
+    write_session(&mut window, &mut session);
+    assert_eq!(alts(&html_of_file(&session, &[])), live);
+}
+
+#[test]
+fn random_runs_have_readable_slides() {
+    for seed in 0..short_or_long(2, 21) {
+        let mut window = chaos(3 + seed % 7, seed);
+        window.pass_ticks(200);
+        let html = save(&mut window, "chaos.html");
+        assert!(slides(&html).len() > 3);
+        assert_is_readable(&html, "");
+    }
+}
+
+#[test]
+fn w_saves_the_whole_play_until_the_user_leaves_it() {
+    let mut window = TestWindow::shipped("first-election");
+    window.keys("n n W").sees(".html").keys("Esc");
+    assert_eq!(alts(&save(&mut window, "a.HTML")), alts(&html(&["first-election"])));
+    let own = save(window.line("crash s2"), "a.html");
+    assert!(alts(&own).last().is_some_and(|alt| alt.contains("s2 crashes")), "{:?}", alts(&own));
+    assert_is_readable(&own, "");
+}
+
+#[test]
+fn nothing_is_written_for_too_many_slides_or_a_failing_play() {
+    let notes = |count| format!("cluster 1\n{}", "note \"a\"\n".repeat(count));
+    assert_eq!(slides(&html_of_file(&notes(499), &[])).len(), 500);
+    let faults = "crash s1; tick 1; restart s1; tick 1\n".repeat(260);
+    for (play, code, message) in
+        [(&*notes(500), 2, "500 slides"), (&faults, 2, "500 slides"), (FAILING_PLAY, 1, "leader")]
+    {
+        let folder = Folder::with(&[]);
+        let ran = run(&["--do", play, "--slides", &folder.path_string("a.html")]);
+        assert!(ran.code == code && ran.err.contains(message), "{}: {}", ran.code, ran.err);
+        assert!(!folder.path("a.html").exists());
+    }
+    TestWindow::playing(&notes(500)).keys("W a.html Enter").sees("500 slides");
+    TestWindow::playing(FAILING_PLAY).keys("W a.html Enter").sees("fails in line 2");
+}
+
+#[test]
+fn only_unedited_slides_are_replaced() {
+    let folder = Folder::with(&[("a.play", PASSING_PLAY.as_bytes()), ("a.html", b"mine")]);
+    let refused = run(&["--slides", &folder.path_string("a.play")]);
+    assert!(refused.code == 2 && refused.err.contains("a.html"), "{}", refused.err);
+    for play in ["figure-1", "figure-14"] {
+        assert_eq!(run(&[play, "--slides", &folder.path_string("a.html")]).code, 0);
+    }
+    let files = fs::read_dir(folder.path("")).expect("it exists").flatten();
+    let mut texts: Vec<_> = files.flat_map(|file| fs::read_to_string(file.path())).collect();
+    texts.sort();
+    assert_eq!(texts, [&html(&["figure-14"]), PASSING_PLAY, "mine"]);
+}
