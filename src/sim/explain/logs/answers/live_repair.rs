@@ -232,7 +232,7 @@ impl Observer {
                 {
                     match truncated_range(&event, &self.copy.view()) {
                         Some((from, last)) => {
-                            record.current_stage().repair.deletes.extend(indexes(from, last))
+                            record.current_stage().repair.deletes.extend(indexes(from, last));
                         }
                         None => record.add(*message, decision, self.last),
                     }

@@ -1,6 +1,6 @@
 //! Compares an edited state with the original one, and completes it.
 //!
-//! [`crate::sim::explain::logs::answers::adjustment`] finds the values that follow from an edit.
+//! `answers::adjustment` finds the values that follow from an edit.
 
 use super::given::{GivenLog, GivenState, GivenVote, Logs};
 use crate::raft::ids::{NodeId, NodeSet};

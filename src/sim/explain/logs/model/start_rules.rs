@@ -1,6 +1,6 @@
 //! The rules for the terms, votes, commit indexes and roles with which servers may start.
 //!
-//! A play rejects `preset` lines that break a rule, and [`crate::sim::explain::logs::answers::start`] drops the given values that do. The two store
+//! A play rejects `preset` lines that break a rule, and `answers::start` drops the given values that do. The two store
 //! logs differently, so the rules read a state through [`StartState`].
 
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
