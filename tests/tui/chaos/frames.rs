@@ -64,14 +64,13 @@ fn has_no_fragment(window: &TestWindow, frame: &Frame, commands: &BTreeSet<Strin
     })
 }
 
-/// Whether some log shows the command with the highest index.
+/// Whether the command with the highest index is shown in every log that has it.
 fn shows_newest_write(window: &TestWindow, frame: &Frame) -> bool {
-    let writes = window
-        .view()
-        .nodes()
-        .filter_map(|node| Some((node, node.log().iter().filter(is_write).last()?)));
-    let newest = writes.max_by_key(|(_, entry)| entry.index);
-    newest.is_none_or(|(node, entry)| frame.log_of(node).contains(&command(entry)))
+    let writes = window.view().nodes().filter_map(|node| node.log().iter().filter(is_write).last());
+    let Some(newest) = writes.max_by_key(|entry| entry.index) else { return true };
+    let mut holders =
+        window.view().nodes().filter(|node| node.log().term_at(newest.index) == Some(newest.term));
+    holders.all(|node| frame.log_of(node).contains(&command(newest)))
 }
 
 fn is_write(entry: &Entry<'_>) -> bool {

@@ -69,6 +69,8 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
     }
     window.line("settle").misses("»").misses("prevLogIndex");
     window.keys("K").sees("10 keys");
+    let counts: Vec<_> = window.view().nodes().map(|node| node.store().iter().len()).collect();
+    assert_eq!(counts, [10; 7]);
 }
 
 #[test]
