@@ -29,6 +29,7 @@
 //! | top level | queuing statements, time travel, opening, reloading, searching, alarms | `Player` |
 //! | `chaos.rs` | choosing random faults and requests | `Chaos` |
 //! | `feed/` | past events, for the feed and the time diagram | `Reports` |
+//! | `milestones/` | the moments of a run that matter | `Feed::key_events` |
 //! | `story/` | stepping through the open play, and leaving it | `Story` |
 //! | `why/` | answers to "why?" and "what if?" | none |
 //! | `saved/` | sessions for `--last`, and saved runs | `Journal` |
@@ -46,6 +47,7 @@
 //! | `quiz()` in `course/lesson/questions.rs` | a lesson's questions, and the guesses | the narrator, `Student` |
 //! | `attempt()` in `course/lesson/tasks.rs` | the current task, if any: its state, limits and hints | `Story`, `History`, `Student` |
 //! | `saved_run()` in `story/auto_narration.rs` | the pages of a saved run, if one is open | `AutoNarration`, `History` |
+//! | `milestones()` in `milestones/mod.rs` | which moments matter, and why | `History`, `Feed` |
 //! | `writes()` in `why/lost_writes.rs` | what became of a write, and what its client was told | `History`, `Feed` |
 
 #[doc(hidden)]
@@ -59,6 +61,8 @@ pub mod feed;
 pub mod finding;
 pub(crate) mod following;
 pub(crate) mod given_state;
+mod look_ahead;
+pub(crate) mod milestones;
 #[doc(hidden)]
 pub mod moments;
 pub(crate) mod next_message;

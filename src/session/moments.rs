@@ -3,7 +3,10 @@
 //! After going back, the steps already recorded ahead are the *known path*. Going forward replays them, and performs
 //! new actions only at their end.
 
-use super::next_message::{self, MessageSearch, NoMessage, STEPS_MAX};
+use super::look_ahead::STEPS_MAX;
+use super::milestones::NoMilestone;
+use super::next_message::{self, MessageSearch, NoMessage};
+use super::opening::Opening;
 use super::simulation::Simulation;
 use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::{Action, EventId};
@@ -123,6 +126,70 @@ impl Simulation {
         let destination = next_message::count_steps(self.trial_copy(), self.chaos.clone(), server)?;
         self.queue_action(Action::Step(destination.position));
         Ok(destination.skipped_replies)
+    }
+
+    /// Goes forward to the next milestone: along the known path, then through the rest of the open play, and then by
+    /// new steps. If there is none, no time passes.
+    pub(crate) fn go_to_next_milestone(&mut self) -> Result<(), NoMilestone> {
+        let start = self.history.here();
+        if self.replays_known_path() {
+            if let Some(steps) = self.milestone_after(start.steps) {
+                return Ok(self.go_to_milestone(steps)?);
+            }
+            self.go_to_branch(start.branch)?;
+        }
+        let count = if follow::is_replay(self.view()) {
+            Err(NoMilestone::NoneLeft)
+        } else if self.narrator().can_continue() {
+            self.player.opening = Some(Box::new(Opening::MilestoneAfter(start.steps)));
+            return Ok(());
+        } else {
+            self.milestones().count_steps_to_next(self.trial_copy(), self.chaos.clone())
+        };
+        if count.is_err() && !self.history.is_at(start) {
+            self.go_to(start)?;
+            return Err(NoMilestone::NoneLeft);
+        }
+        self.queue_action(Action::Step(count?));
+        Ok(())
+    }
+
+    /// Goes back to the previous milestone, or from the first one to the start.
+    pub(crate) fn go_to_previous_milestone(&mut self) -> Result<(), NoMilestone> {
+        let here = self.history.here();
+        let milestones = self.milestones().of_branch();
+        let steps = match milestones.iter().rfind(|it| it.steps < here.steps) {
+            Some(previous) => previous.steps,
+            None if self.history.is_at_start() => return Err(NoMilestone::AtStart),
+            None if self.feed().dropped_count() > 0 => return Err(NoMilestone::NotKept),
+            None => 0,
+        };
+        Ok(self.go_to_milestone(steps)?)
+    }
+
+    /// Whether the user has gone back past a milestone of their own run or of a saved one.
+    pub(crate) fn has_later_milestones(&self) -> bool {
+        let is_run = self.saved_run().is_some() || !self.narrator().has_texts();
+        is_run
+            && self.replays_known_path()
+            && self.milestone_after(self.history.here().steps).is_some()
+    }
+
+    pub(super) fn milestone_after(&self, steps: u64) -> Option<u64> {
+        self.milestones().of_branch().iter().map(|it| it.steps).find(|later| *later > steps)
+    }
+
+    /// Goes to this step count, and shows the note that the user wrote there, if any.
+    pub(super) fn go_to_milestone(&mut self, steps: u64) -> Result<(), TravelError> {
+        self.go_to(Moment { steps, ..self.history.here() })?;
+        let note = self.history.remarks().iter().rev().find_map(|(moment, remark)| match remark {
+            Remark::Note(text) if self.history.is_at(*moment) => Some(text.clone()),
+            _ => None,
+        });
+        if let Some(text) = note.filter(|_| !self.narrator().has_pages()) {
+            self.reports.set_note(text, &self.history);
+        }
+        Ok(())
     }
 
     /// Makes the next steps quick to replay.

@@ -2,24 +2,17 @@
 //! change nothing are skipped.
 
 use super::chaos::Chaos;
+use super::look_ahead::{LookAhead, STEPS_MAX, StepAhead};
 use super::why::facts_of;
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::AckIgnoreReason::{Installing, Known, Overtaken};
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
-use crate::sim::cluster::{
-    Action, ClusterEvent, ClusterView, EventBuffer, PlanStatus, StepOutcome,
-};
+use crate::sim::cluster::{ClusterEvent, ClusterView};
 use crate::sim::explain::Facts;
 use crate::sim::history::TravelError;
 use crate::sim::play::run::Run;
-use crate::sim::play::statement::Instruction;
 use thiserror::Error;
-
-/// The look-ahead ends after this many ticks, which is more than any election timeout of the paper.
-const LOOK_AHEAD_TICKS_MAX: u64 = 500;
-/// The look-ahead also ends after this many steps, so that the key press stays responsive with a busy cluster.
-pub(super) const STEPS_MAX: u64 = 10_000;
 
 /// Why the run did not go on to a server's next message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
@@ -154,8 +147,8 @@ impl<P> MessageSearch<P> {
 /// Counts the steps of `run` up to the next message for `server`, or up to a violation that comes first. Chaos acts at
 /// most once on the way, so that the user sees each of its actions.
 pub(super) fn count_steps(
-    mut run: Run,
-    mut chaos: Option<Chaos>,
+    run: Run,
+    chaos: Option<Chaos>,
     server: NodeId,
 ) -> Result<Destination<u64>, NoMessage> {
     match run.view().node(server) {
@@ -163,47 +156,26 @@ pub(super) fn count_steps(
         Some(node) if node.is_up() || chaos.is_some() => {}
         _ => return Err(NoMessage::Down(server)),
     }
-    let start = run.view().now();
     let violation_count = run.checker().violations().len();
     let mut search = MessageSearch::new(server, &facts_of(&run));
     let mut losses = Losses::default();
-    let mut buffer = EventBuffer::default();
-    let mut step_count = 0;
-    let steps = Instruction::act(Action::Step(STEPS_MAX));
-    run.begin(&steps).expect("time can always pass");
-    while run.view().now() <= start.plus(LOOK_AHEAD_TICKS_MAX) {
-        let acting_chaos = chaos.as_mut().filter(|_| run.remaining_time_action().is_some());
-        if let Some((action, _)) = acting_chaos.and_then(|it| it.next_action(&facts_of(&run))) {
+    let mut ahead = LookAhead::new(run, chaos);
+    while let Some(step) = ahead.advance() {
+        if step == StepAhead::Chaos {
             if search.destination.is_some() {
                 break;
             }
-            // In the real run, the action uses up one of the requested steps.
-            step_count += 1;
-            search.stop_at(step_count);
-            run.stop();
-            run.execute(&Instruction::act(action), &mut buffer)
-                .expect("chaos names only servers that exist");
-            run.begin(&steps).expect("time can always pass");
-        }
-        buffer.clear();
-        if run.advance(&mut buffer) != Ok(PlanStatus::More) {
+            search.stop_at(ahead.step_count);
+        } else if ahead.run.checker().violations().len() > violation_count {
+            search.stop_at(ahead.step_count);
+            break;
+        } else if search.observe(ahead.step_count, ahead.events()) {
             break;
         }
-        if let Some((_, StepOutcome::Event)) = run.last_step() {
-            step_count += 1;
-        }
-        if run.checker().violations().len() > violation_count {
-            search.stop_at(step_count);
-            break;
-        }
-        if search.observe(step_count, &buffer.events) {
-            break;
-        }
-        losses.observe(server, &buffer.events);
+        losses.observe(server, ahead.events());
     }
-    // The last tick is unfinished.
-    let ticks = (run.view().now().0 - start.0).saturating_sub(1);
-    let reason = losses.reason(server, run.view());
+    let ticks = ahead.ticks_covered();
+    let reason = losses.reason(server, ahead.run.view());
     search.destination.ok_or(NoMessage::Silence { server, ticks, reason })
 }
 

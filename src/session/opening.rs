@@ -31,6 +31,8 @@ const MEMORY_CHECK_STEPS: usize = 10_000;
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
+    /// The first milestone after this step count. The play runs to its end first, because a round can span statements.
+    MilestoneAfter(u64),
     /// The user's place in a play that has been reloaded.
     Reload(Reopening),
     /// A saved session that is being replayed.
@@ -46,7 +48,7 @@ pub enum At {
     End,
     /// The end; `PgUp` then narrates what led there.
     EndWithStory,
-    /// The start; `PgDn` then narrates the run, event by event.
+    /// The start; `PgDn` then narrates the run, milestone by milestone.
     StartWithStory,
     /// The moment at which the clock reaches this tick, within the play or after its end.
     Tick(Tick),
@@ -119,8 +121,11 @@ impl Simulation {
     /// Starts going to a moment of the open play; [`Self::continue_opening`] does the work.
     pub fn open_at(&mut self, at: At) {
         // Automatic narration would hide questions and tasks, so do not narrate a play that has any.
-        let at =
-            if at == At::StartWithStory && self.narrator().is_lesson() { At::Start } else { at };
+        let at = match at {
+            At::StartWithStory if self.narrator().is_lesson() => At::Start,
+            At::EndWithStory if self.narrator().is_lesson() => At::End,
+            at => at,
+        };
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
 
@@ -132,7 +137,7 @@ impl Simulation {
     /// The progress of the opening: `tick 12000, 3 statements to go`.
     pub(crate) fn opening_progress(&self) -> Option<String> {
         let remaining = match &**self.player.opening.as_ref()? {
-            Opening::At(_) | Opening::Reload(_) => {
+            Opening::At(_) | Opening::MilestoneAfter(_) | Opening::Reload(_) => {
                 self.play().map_or(0, |(open, position)| open.play.statements.len() - position)
             }
             Opening::Session(replay) => replay.lines_left(),
@@ -148,6 +153,7 @@ impl Simulation {
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let has_arrived = match &mut *opening {
             Opening::At(at) => self.go_towards(at, steps),
+            Opening::MilestoneAfter(_) => self.go_towards(&At::End, steps),
             Opening::Reload(reopening) => reopening.advance(self, steps),
             Opening::Session(replay) => replay.advance(self, steps),
             Opening::Old(session) => session.advance(self, steps),
@@ -161,10 +167,14 @@ impl Simulation {
         let narration = match *opening {
             Opening::At(At::StartWithStory) => self.narrate_from_start(),
             Opening::At(At::EndWithStory) => self.prepare_narration(self.history.here()),
+            Opening::MilestoneAfter(steps) => {
+                self.reports.forget_alarms();
+                self.milestone_after(steps).map_or(Ok(()), |steps| self.go_to_milestone(steps))
+            }
             _ => Ok(()),
         };
         // After a reload, the session's file still holds the old version of the play, so it must be written again.
-        if !matches!(*opening, Opening::Reload(_)) {
+        if !matches!(*opening, Opening::Reload(_) | Opening::MilestoneAfter(_)) {
             self.mark_as_written();
         }
         if let Err(error) = has_arrived {

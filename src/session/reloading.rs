@@ -171,7 +171,7 @@ impl Reopening {
             } else {
                 if let Some(bookmark) = &self.page_bookmark {
                     simulation.narrate_from_start().map_err(OpenError::Lost)?;
-                    let keys = simulation.saved_run().map(|run| run.page_keys(simulation.feed()));
+                    let keys = simulation.saved_run().map(|run| run.page_keys());
                     let page = bookmark.find_in(&keys.unwrap_or_default());
                     simulation.go_to_narrated_page(page).map_err(OpenError::Lost)?;
                 }
@@ -218,10 +218,7 @@ struct Bookmark {
 impl Bookmark {
     fn of(simulation: &Simulation, unit: Unit) -> Self {
         if let Some(run) = simulation.saved_run() {
-            return Self {
-                stops: run.page_keys(simulation.feed()),
-                reached: run.page_counts().told,
-            };
+            return Self { stops: run.page_keys(), reached: run.page_counts().told };
         }
         let (indexes, stops) = stops(simulation, unit);
         Self {

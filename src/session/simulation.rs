@@ -10,6 +10,8 @@ use super::feed::reports::Reports;
 use super::feed::{Feed, Traffic};
 use super::finding::SearchResult;
 use super::following::Following;
+use super::milestones::Milestones;
+use super::milestones::rounds::FinishedStep;
 use super::player::{PlaybackLimit, Player, QueuedStatement};
 use super::saved::journal::Journal;
 use super::story::Story;
@@ -156,6 +158,10 @@ impl Simulation {
 
     pub(crate) fn narrator(&self) -> Narrator<'_> {
         Narrator::new(&self.story, &self.history, &self.player)
+    }
+
+    pub(crate) fn milestones(&self) -> Milestones<'_> {
+        Milestones { history: &self.history, feed: self.feed() }
     }
 
     /// Whether any work is pending.
@@ -521,6 +527,9 @@ impl Simulation {
                 &self.history.current_run().checker().violations()[violations_before..];
             let traffic = Traffic::of(self.history.view());
             self.reports.feed.observe_traffic(traffic, branch, events, violations);
+            let history = &self.history;
+            FinishedStep { history, moment: history.here(), run: history.current_run(), events }
+                .record(&mut self.reports.feed.key_events);
             if let Some(analysis) = ElectionAnalysis::of(events, self.narrator(), self.feed()) {
                 self.story.set_election_analysis(analysis);
             }

@@ -10,13 +10,15 @@ use thiserror::Error;
 const SLIDES_MAX: usize = 500;
 /// Steps between two checks of memory.
 const SLICE_STEPS: usize = 10_000;
-/// The most slices between two pages. No key can interrupt them.
+/// The most slices between two pages. The export cannot be interrupted, so it needs a limit.
 const SLICES_MAX: usize = 5000;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum SlideKind {
     Title,
     Page,
+    /// All logs and stores at the end of a run whose last milestone shows only a repair.
+    Ending,
     /// The page after a task, which these statements have solved.
     Solution(Vec<String>),
     /// Why the play cannot go on. With a rule off, that is the point of the play.
@@ -25,7 +27,9 @@ pub(crate) enum SlideKind {
 
 #[derive(Debug, Error)]
 pub(crate) enum SlidesError {
-    #[error("this needs more than {SLIDES_MAX} slides: end it at an earlier moment")]
+    #[error(
+        "this needs more than {SLIDES_MAX} slides: go back to an earlier moment, or name one with --at"
+    )]
     TooMany,
     #[error("this play runs for too long to be turned into slides")]
     TooLong,
@@ -90,7 +94,7 @@ pub(crate) fn advance(
     simulation: &mut Simulation,
     current: &SlideKind,
 ) -> Result<Option<SlideKind>, SlidesError> {
-    if matches!(current, SlideKind::Failure(_)) {
+    if matches!(current, SlideKind::Failure(_) | SlideKind::Ending) {
         return Ok(None);
     }
     let Some(saved_run) = simulation.saved_run() else { return advance_play(simulation) };
@@ -98,14 +102,19 @@ pub(crate) fn advance(
     let has_page_at_start = *current == SlideKind::Title && saved_run.page_counts().told > 0;
     if !has_page_at_start {
         if saved_run.is_at_end() {
-            return Ok(None);
+            return Ok(ending(simulation));
         }
         let back = false;
         simulation.turn_saved_page(back)?;
     }
-    let says_nothing =
-        simulation.saved_run().is_some_and(|run| run.is_at_end() && run.stops_at_end().is_empty());
-    Ok((!says_nothing).then_some(SlideKind::Page))
+    let is_after_last = simulation.saved_run().is_some_and(|run| run.is_at_end())
+        && simulation.milestones().here().is_none();
+    Ok(if is_after_last { ending(simulation) } else { Some(SlideKind::Page) })
+}
+
+fn ending(simulation: &Simulation) -> Option<SlideKind> {
+    let last = simulation.milestones().latest()?;
+    last.events.iter().any(|it| it.repaired_follower().is_some()).then_some(SlideKind::Ending)
 }
 
 fn advance_play(simulation: &mut Simulation) -> Result<Option<SlideKind>, SlidesError> {

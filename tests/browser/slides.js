@@ -1,4 +1,4 @@
-// Saves slides with `W` on the page, and uses them as a reader would.
+// Goes through milestones, saves slides with `W` on the page, and uses them as a reader would.
 const { existsSync } = require('fs');
 
 const TITLE = '</title><script>window.hacked=1</script>';
@@ -11,6 +11,14 @@ const PLAY = [
 const COUNT = 5;
 
 async function useSlides({ url, folder, open, loadAgain, evaluate, press, click, ask, until, sees }) {
+  await open('about:blank');
+  await open(`${url}#play=${encodeURIComponent('cluster 3')}`);
+  await sees('a new cluster opens', 'no leader');
+  for (const [key, words] of [['n', 'starts an election'], ['n', 'vote for s'], ['n', 'leads term 1'], ['N', 'IN PAST']]) {
+    await press(key);
+    await sees(`${key} goes to the milestone with "${words}"`, words);
+  }
+
   await open('about:blank');
   await open(`${url}#play=${encodeURIComponent(PLAY)}`);
   await sees('a play with markup opens', '4 pages');

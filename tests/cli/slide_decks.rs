@@ -216,3 +216,18 @@ fn only_unedited_slides_are_replaced() {
     texts.sort();
     assert_eq!(texts, [&html(&["figure-14"]), PASSING_PLAY, "mine"]);
 }
+
+#[test]
+fn the_last_slide_is_a_final_mark_or_the_outcome_of_a_repair() {
+    let last =
+        |line: &str| slides(&save(&mut after(5, line), "a.html")).pop().expect("it has slides");
+    assert_eq!(last("elect s1; tick 10; mark lunch").alt, "This moment is called lunch.");
+    let crash = last("crash s1");
+    assert!(crash.alt.starts_with("s1 crashes. it loses"), "{}", crash.alt);
+    let ending = last(&format!("{CONFLICT}; heal; tick 30"));
+    assert!(
+        ending.alt == "This is how the run ended." && ending.shows("no answer"),
+        "{}",
+        ending.drawn
+    );
+}

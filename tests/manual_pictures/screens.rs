@@ -22,7 +22,7 @@ const LABELS: [(&str, &str); 8] = [
     ("─ Now ", "Now: what the cluster is doing, and keys to try"),
     ("─ Why ", "Why: what each server did, and the reason"),
     ("─ Store ", "Store: the keys and values that are applied"),
-    ("A actions ", "Bottom line: the keys that are useful now"),
+    ("L lessons ", "Bottom line: the keys that are useful now"),
 ];
 /// The legend has two columns of this many rows.
 const LEGEND_ROWS: u16 = 4;
@@ -194,4 +194,14 @@ fn a_lesson_asks_a_question() {
     assert_reads(&mut window, "which servers can win the next election?");
     window.sees("D  All three");
     check_screen("lesson-question", &mut window);
+}
+
+#[test]
+fn the_recorded_demonstration_elects_both_leaders() {
+    let mut window = TestWindow::of(3);
+    let mut instructions = Instructions::below("Record a demonstration");
+    instructions.follow(&mut window, &["1 t n n"]);
+    window.sees("s1 leads term 1");
+    instructions.follow(&mut window, &["c x=5 Enter n n n", "x", "2 t n n"]);
+    window.sees("s2 leads term 2");
 }

@@ -17,6 +17,7 @@ mod lessons;
 pub mod logs;
 mod members;
 mod menu;
+mod milestones;
 mod network;
 mod notices;
 mod now;

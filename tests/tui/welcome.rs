@@ -3,12 +3,12 @@
 use crate::support::window::TestWindow;
 
 #[test]
-fn the_welcome_offers_four_keys_at_every_size() {
+fn the_welcome_offers_five_keys_at_every_size() {
     for (width, height) in [(60, 20), (80, 24), (120, 30), (120, 36), (240, 60)] {
         let text = TestWindow::of(5).sized(width, height).reading_column();
         let expected = "There is no leader yet. Each bar is an election timer. When one runs out, an election \
-            begins. s2 is due first, in 12 ticks. space watch the election t start one yourself, and step \
-            with e L learn Raft, or see a log repaired ? all keys, or ask a question";
+            begins. s2 is due first, in 12 ticks. space watch the election t start one, and step \
+            with e n go to the next milestone L learn Raft, or see a log repaired ? all keys, or ask a question";
         assert!(text.ends_with(expected), "{text}");
     }
 }

@@ -130,6 +130,13 @@ impl<T: Dated> Branches<T> {
         self.path[..last_gap.unwrap_or(0)].iter().map(|prefix| prefix.count).sum()
     }
 
+    /// The first item after the last gap on the path to the end of a branch; `None` if there is no gap.
+    pub(super) fn first_after_gap(&self, tree: &Tree, branch: BranchId) -> Option<&T> {
+        let path = self.path_to(tree, branch, AFTER_ALL_EVENTS);
+        let last_gap = path.iter().rposition(|prefix| self.dropped_on(&[*prefix]) > 0)?;
+        path[last_gap..].iter().find_map(|prefix| self.items_of(*prefix).next())
+    }
+
     fn dropped_on(&self, path: &[SegmentPrefix]) -> usize {
         let segments = path.iter().filter_map(|prefix| self.segments.get(&prefix.branch));
         segments.map(|segment| segment.dropped).sum()

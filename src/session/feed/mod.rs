@@ -8,6 +8,7 @@ pub(super) mod reports;
 pub(crate) mod retries;
 pub mod timeline;
 
+use super::milestones::KeyEvent;
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
 use crate::raft::transport::{MessageKind, MessageNumber};
@@ -51,6 +52,8 @@ pub struct Feed {
     events: Branches<ClusterEvent>,
     /// The name of each delayed or copied message, by event. The event itself has only its number.
     names: Branches<MessageName>,
+    /// The events that make [milestones](super::milestones).
+    pub(super) key_events: Branches<KeyEvent>,
     timeline: Timeline,
     lost: VecDeque<LostMessage>,
     sent: VecDeque<SentMessage>,
@@ -106,6 +109,7 @@ impl Default for Feed {
         Self {
             events: Branches::new(FEED_MAX),
             names: Branches::new(FEED_MAX),
+            key_events: Branches::new(FEED_MAX),
             timeline: Timeline::default(),
             lost: VecDeque::new(),
             sent: VecDeque::new(),
@@ -162,6 +166,7 @@ impl Feed {
     pub fn begin_branch(&mut self, branch: BranchId, fork_event: EventId) {
         self.events.begin(branch, fork_event);
         self.names.begin(branch, fork_event);
+        self.key_events.begin(branch, fork_event);
         self.timeline.begin_branch(branch, fork_event);
     }
 
@@ -173,6 +178,7 @@ impl Feed {
     pub(crate) fn switch_path(&mut self, history: &History, branch: BranchId, last: EventId) {
         self.events.switch_path(history.tree(), branch, last);
         self.names.switch_path(history.tree(), branch, last);
+        self.key_events.switch_path(history.tree(), branch, last);
         self.timeline.switch_path(history.tree(), branch, last);
         self.lost.clear();
         self.sent.clear();
@@ -255,6 +261,16 @@ impl Feed {
     /// How many events were dropped on the path to the end of a branch.
     pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
         self.events.dropped_count_on_branch(tree, branch)
+    }
+
+    /// The oldest event after the last that was dropped, on the path to the end of a branch; `None` if all are kept.
+    pub(super) fn first_after_gap(&self, tree: &Tree, branch: BranchId) -> Option<&ClusterEvent> {
+        self.events.first_after_gap(tree, branch)
+    }
+
+    /// The position of an event, or of the next one that is kept.
+    pub(crate) fn position_of(&self, id: EventId) -> usize {
+        self.events.count_before(id)
     }
 
     /// The event at this position; 0 is the oldest that is kept.

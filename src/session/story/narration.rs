@@ -49,7 +49,7 @@ pub enum Page {
     Task(usize),
     /// The user has left the play, and is told how to return.
     LeftStory,
-    /// A saved run, after this many of its stops.
+    /// A saved run, after this many of its milestones.
     Saved(usize),
     /// The end of a saved run.
     SavedEnd,
@@ -133,7 +133,7 @@ impl Simulation {
         let narrator = self.narrator();
         let note_page = self.reports.note(&self.history).map(|(_, moment)| Page::Own(moment));
         if let Some(saved_run) = self.saved_run() {
-            return Some(note_page.unwrap_or_else(|| saved_run.page()));
+            return note_page.or_else(|| saved_run.page());
         }
         if narrator.is_playing() && narrator.has_texts() {
             return Some(Page::Way(narrator.next_text()));
@@ -245,7 +245,7 @@ impl Simulation {
     /// The count of the open play's texts; `None` if it has none.
     pub(crate) fn text_counts(&self) -> Option<Texts> {
         if let Some(saved_run) = self.saved_run() {
-            return Some(saved_run.page_counts());
+            return saved_run.page().map(|_| saved_run.page_counts());
         }
         let all = self.narrator().texts_before(usize::MAX).count();
         if all == 0 {

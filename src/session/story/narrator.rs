@@ -129,7 +129,10 @@ impl<'a> Narrator<'a> {
 
     /// Whether there are pages to step through: the play's own texts, or those of a saved run.
     pub(crate) fn has_pages(self) -> bool {
-        self.has_texts() || self.is_saved_run()
+        match &self.story.narration {
+            Some(narration) => !narration.is_continued(self.history),
+            None => self.has_texts(),
+        }
     }
 
     /// The index of the text that describes this moment.

@@ -86,11 +86,18 @@ impl Simulation {
 
     /// The form of the reason for an event that the user has caused. Any other event counts as having its own reason.
     pub(crate) fn form_of_user_reason(&self, event: &ClusterEvent) -> ReasonForm {
-        let is_by_user = event.cause == Cause::Hand
-            && event.off.is_none()
-            && matches!(self.actor(event), Actor::You | Actor::Person)
-            && self.external_reason(event).is_none();
-        if is_by_user { event.fact.reason_form() } else { ReasonForm::Own }
+        if self.is_caused_by_user(event) && event.off.is_none() {
+            event.fact.reason_form()
+        } else {
+            ReasonForm::Own
+        }
+    }
+
+    /// Whether the user, the play or the saved run has asked for an event.
+    pub(crate) fn is_caused_by_user(&self, event: &ClusterEvent) -> bool {
+        event.cause == Cause::Hand
+            && self.actor(event) != Actor::RealServers
+            && self.external_reason(event).is_none()
     }
 
     /// Describes an event's immediate cause.

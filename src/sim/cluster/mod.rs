@@ -46,6 +46,7 @@ pub use plan::{Absence, ActionError, Plan, PlanStatus};
 pub use settings::{NetworkSettings, Preset, Setup};
 pub use state_hash::StateHash;
 pub use step::{NoEffect, Step, StepError, StepOutcome};
+pub(crate) use tick::looks_like_load;
 pub use trace::TraceHash;
 pub use view::{ClusterView, NodeView};
 

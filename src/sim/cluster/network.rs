@@ -139,6 +139,11 @@ impl Network {
         self.holds.iter()
     }
 
+    /// Whether such messages are held or dropped on purpose.
+    pub(crate) fn is_filtered(&self, from: NodeId, to: NodeId, kind: MessageKind) -> bool {
+        self.holds.iter().chain(&self.losses).any(|filter| filter.matches(from, to, kind))
+    }
+
     /// The current minimum message delay, in ticks.
     pub fn delay_min(&self) -> u64 {
         self.settings.delay_min

@@ -53,6 +53,11 @@ impl Load {
     }
 }
 
+/// Whether a write has the form that `load` generates, `loadN=vN`.
+pub(crate) fn looks_like_load(key: &[u8], value: &[u8]) -> bool {
+    key.strip_prefix(b"load").is_some_and(|number| value.strip_prefix(b"v") == Some(number))
+}
+
 impl Cluster {
     /// Whether a tick has begun and not ended.
     pub fn is_mid_tick(&self) -> bool {

@@ -8,10 +8,11 @@ use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
 use crate::tui::features::lesson::keys::{shows_choices, shows_story_page};
 use crate::tui::features::{
-    alarm, branches, delivery, help, lesson, lesson_list, menu, prompt, role_play, rules, what_if,
+    alarm, branches, delivery, help, lesson, lesson_list, menu, milestones, prompt, role_play,
+    rules, what_if,
 };
 use crate::tui::screen::bars::footer::urgency;
-use crate::tui::state::{LoopRequest, StatusTopic};
+use crate::tui::state::LoopRequest;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::Keymap;
 use crate::tui::view_model::keymap::conditions::{
@@ -50,6 +51,8 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("advance the clock by one tick; in the past, also replay your actions")
         .verb("tick")
         .footer(2),
+    milestones::keys::NEXT,
+    milestones::keys::PREVIOUS,
     row(KeyGroup::Time, &[char_key('e', fallible!(App::step_forward))], Always("step"))
         .id(BindingId::Step)
         .help("go on to the next event, such as a delivery or a timeout")
@@ -401,9 +404,8 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("next match"),
     )
     .spelled("n N")
-    .help("after a search: go to the next match, or to the one before")
-    .has_priority(|view| view.ui.status_topic() == Some(StatusTopic::SearchMatch))
-    .within(PANES_AND_LISTS)
+    .help("right after a search: go to the next match, or to the one before")
+    .within(modes![Mode::Search, Mode::List])
     .refusal(|view| {
         refuse_if(
             view.ui.preferences.searched.lines().is_empty(),

@@ -5,6 +5,7 @@ use crate::sim::history::Moment;
 use crate::tui::features::help;
 use crate::tui::features::lesson::keys::page_key;
 use crate::tui::features::lesson::{self, questions};
+use crate::tui::features::milestones::keys::clicker_key;
 use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
@@ -50,7 +51,9 @@ impl App {
         }
 
         // 2. Some keys stand for others.
-        let key = page_key(self, key).unwrap_or_else(|| help::normalize_key(self, key));
+        let key = page_key(self, key)
+            .or_else(|| clicker_key(self, key))
+            .unwrap_or_else(|| help::normalize_key(self, key));
         let step_key = self.step_key(key);
         self.stepping_arrow = step_key.and(Some(key));
         let key = step_key.unwrap_or(key);

@@ -87,7 +87,10 @@ impl App {
         let Some((play, position)) = simulation.play() else { return };
         let narrator = simulation.narrator();
         if position == 0 && narrator.can_continue() && !narrator.has_pages() {
-            ui.say(format!("{}: press . for its next line; space only lets time run", play.name));
+            ui.say(format!(
+                "{}: press . for its next line, or n for its next milestone",
+                play.name
+            ));
         }
     }
 

@@ -12,10 +12,12 @@ use ratatui::buffer::Buffer;
 pub(super) const DEFAULT_SIZE: (u16, u16) = (80, 24);
 /// A slide is not enlarged beyond this many lines. No one could read it.
 const HEIGHT_MAX: u16 = 200;
+/// An enlarged slide gains this many columns with each line, so that it keeps its shape.
+const COLUMNS_PER_LINE: u16 = 3;
 
 impl App {
-    /// Returns the slides of the open play or saved run as HTML. Without one, or if `ends_here`, they replay the run up
-    /// to this moment. The error is a sentence for the user.
+    /// Returns the slides of the open play or saved run as HTML. If none is open, or `ends_here` is set, the slides show
+    /// the run up to this moment. The error is a sentence for the user.
     #[doc(hidden)]
     pub fn slides(&self, size: (u16, u16), ends_here: bool) -> Result<String, String> {
         let start = if ends_here {
@@ -40,6 +42,9 @@ impl App {
         let mut kind = SlideKind::Title;
         for number in 1..=count {
             app.ui.medium = Medium::Slide(SlidePage { number, count, kind: kind.clone() });
+            if kind == SlideKind::Ending {
+                app.ui.show_stores(true);
+            }
             let (frame, text) = app.draw_slide(size).ok_or(SlidesError::TextTooLong(number))?;
             deck.push(frame, &text);
             let Some(next) = slide_show::advance(&mut app.simulation, &kind)? else { break };
@@ -57,7 +62,7 @@ impl App {
             if slide.is_some() || height >= HEIGHT_MAX {
                 return slide;
             }
-            width = width.saturating_add(DEFAULT_SIZE.0 / DEFAULT_SIZE.1);
+            width = width.saturating_add(COLUMNS_PER_LINE);
             height += 1;
         }
     }

@@ -12,6 +12,7 @@ pub(crate) mod help;
 pub(crate) mod lesson;
 pub(crate) mod lesson_list;
 pub(crate) mod menu;
+pub(crate) mod milestones;
 pub(crate) mod prompt;
 pub(crate) mod role_play;
 pub(crate) mod rules;

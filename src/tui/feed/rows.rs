@@ -72,7 +72,7 @@ pub(crate) fn feed_rows_with_pinned(
     walked: Option<&ClusterEvent>,
     pinned: Option<EventId>,
 ) -> Vec<FeedRow> {
-    rows_from(0, simulation, filter, walked, pinned)
+    rows_from(0, None, simulation, filter, walked, pinned)
 }
 
 /// At least `count` rows from the end of a long, unfiltered feed, without the work of grouping all of it. `None` if the
@@ -86,7 +86,8 @@ pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<F
         // of an election.
         let is_campaign = matches!(event.fact, Fact::Node(Event::Campaign { .. }));
         if age >= RECENT_EVENTS_MIN && (!has_folds || is_campaign) {
-            let rows = rows_from(feed.len() - 1 - age, simulation, &FeedFilter::Off, None, None);
+            let rows =
+                rows_from(feed.len() - 1 - age, None, simulation, &FeedFilter::Off, None, None);
             // The first rows may lack events from before the start.
             return (rows.len() > count + FOLD_LINES_MAX).then_some(rows);
         }
@@ -94,9 +95,23 @@ pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<F
     None
 }
 
-/// Groups the events from the feed position `start` on.
+/// The rows of these events alone, whose ids are in order.
+pub(crate) fn rows_of_events(simulation: &Simulation, ids: &[EventId]) -> Vec<FeedRow> {
+    let Some(first) = ids.first() else { return Vec::new() };
+    rows_from(
+        simulation.feed().position_of(*first),
+        Some(ids),
+        simulation,
+        &FeedFilter::Off,
+        None,
+        None,
+    )
+}
+
+/// Groups the events from the feed position `start` on. If `only` is set, skips all other events.
 fn rows_from(
     start: usize,
+    only: Option<&[EventId]>,
     simulation: &Simulation,
     filter: &FeedFilter,
     walked: Option<&ClusterEvent>,
@@ -116,7 +131,9 @@ fn rows_from(
     let is_violation =
         |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
     let is_shown = |event: &&ClusterEvent| {
-        if is_unfiltered {
+        if let Some(ids) = only {
+            ids.binary_search(&event.id).is_ok()
+        } else if is_unfiltered {
             !is_scene_setup(event) || event.id > last_scripted || pinned == Some(event.id)
         } else {
             filter.shows(event, simulation)

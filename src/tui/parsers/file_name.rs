@@ -13,7 +13,7 @@ pub(crate) const FILE_TYPES: [(&str, &str); 5] = [
     (PLAY_EXTENSION, "the run as a play that you can open again"),
     (PICTURE_EXTENSION, "this moment as a picture"),
     (LOGS_PICTURE_EXTENSION, "only the logs, for a slide"),
-    (SLIDES_EXTENSION, "the play or the run as slides, for a browser"),
+    (SLIDES_EXTENSION, "slides of the play or the run, for a browser"),
     (RECORDING_EXTENSION, "the run up to here as a recording, for asciinema"),
 ];
 /// Extensions that people try for a picture or a recording.

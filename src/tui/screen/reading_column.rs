@@ -14,9 +14,7 @@ use ratatui::text::Line;
 /// Returns the current page for the presenter view, wrapped to the area. After an audience vote, it includes the
 /// replies to all wrong answers, in the longest form that fits.
 pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    // The presenter view has no margins, so add the width that a sheet subtracts for them.
-    let area = Rect { width: area.width.saturating_add(MARGINS), ..area };
-    let to_lines = |rows| all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, area);
+    let to_lines = |rows| presenter_lines(view, rows, area);
     for rows in lesson::draw::audience_vote_rows(view).into_iter().flatten() {
         let lines = to_lines(rows);
         let nonblank_lines = lines.iter().filter(|line| line.width() > 0).count();
@@ -34,6 +32,16 @@ pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     }
     rows.extend(lesson::draw::page_rows(view));
     to_lines(rows)
+}
+
+pub(super) fn presenter_lines(
+    view: &View<'_>,
+    rows: Vec<SheetRow>,
+    area: Rect,
+) -> Vec<Line<'static>> {
+    // The presenter view has no margins, so add the width that a sheet subtracts for them.
+    let area = Rect { width: area.width.saturating_add(MARGINS), ..area };
+    all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, area)
 }
 
 /// Returns the height that the reading column's text needs at this width, including its heading. While a play animates

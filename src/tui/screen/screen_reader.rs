@@ -3,9 +3,10 @@
 use super::welcome;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::View;
+use crate::tui::view_model::sheet::Sheet;
 
 /// The text for screen readers: the status line, followed by the prompt, the text or the selected row. If there is none of
-/// these, the RPC of the last step or the newest event, unless the clock is running.
+/// these, the RPC of the last step, the milestone or the newest event, unless the clock is running.
 pub fn screen_reader_text(view: &View<'_>) -> String {
     let status = view.ui.status.as_ref().map(|status| status.text.clone());
     let topmost_text = view.open_layers().find_map(|layer| (layer.spoken_text)(view));
@@ -24,6 +25,11 @@ pub(crate) fn text_of_panes(view: &View<'_>) -> Option<String> {
     }
     if view.ui.is_running {
         return None;
+    }
+    if let Some(milestone) = view.current_milestone().filter(|_| view.ui.follows_newest) {
+        let rows = view.caption_with_remarks(&milestone);
+        let sheet = Sheet { rows, ..Sheet::titled(format!("tick {}", view.cluster.now())) };
+        return Some(sheet.into_screen_reader_text(Scroll::default()));
     }
     let event = view.selected_event()?;
     Some(format!("tick {}: {}", view.cluster.now(), view.simulation.explain(event).sentence()))

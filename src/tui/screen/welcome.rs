@@ -20,7 +20,8 @@ pub fn welcome(view: &View<'_>) -> Sheet {
         let election_keys: &[_] = if has_timers {
             &[
                 (BindingId::RunOrPause, "watch the election"),
-                (BindingId::Elect, "start one yourself, and step with e"),
+                (BindingId::Elect, "start one, and step with e"),
+                (BindingId::NextMilestone, "go to the next milestone"),
             ]
         } else {
             &[(BindingId::Elect, "start an election"), (BindingId::Step, "step through it")]

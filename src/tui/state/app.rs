@@ -22,7 +22,7 @@ pub struct App {
     pub(crate) pending_logs: Option<PendingLogs>,
     /// Runs that were set aside to open another, oldest first.
     pub(crate) earlier_runs: Vec<Run>,
-    /// Runs with the user's work that were left to return to an earlier run, oldest first.
+    /// Runs that the user has left, but that stay open because they hold work. Oldest first.
     pub(crate) left_runs: Vec<Run>,
     /// The last of `left_runs` is the run that was open before the current one.
     pub(crate) has_just_left_run: bool,

@@ -24,6 +24,8 @@ pub(crate) enum Mode {
     Task,
     /// The details of a message in flight are open.
     Message,
+    /// The last key has found a match in a pane.
+    Search,
     /// A list is open, such as the lessons or the rules.
     List,
     /// One particular overlay.

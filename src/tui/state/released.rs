@@ -109,7 +109,7 @@ impl super::Mode {
             Self::Answered => Mode::Answered,
             Self::Task => Mode::Task,
             Self::Message => Mode::Message,
-            Self::List => Mode::List,
+            Self::Search | Self::List => Mode::List,
             Self::Prompt | Self::Editor => Mode::Prompt,
             Self::Of(pane) => Mode::Of(pane.released()),
         }

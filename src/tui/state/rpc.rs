@@ -11,12 +11,25 @@ use crate::sim::history::{BranchId, Moment};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct RpcReports {
     stepping: Option<Box<Stepping>>,
+    milestones: MilestoneKeys,
+    /// The step whose message the current milestone shows.
+    pub(crate) milestone_step: Cache<(Moment, EventId), RpcReport>,
     /// The delivery that caused the event whose details are open.
     pub(crate) past_delivery: Cache<(BranchId, EventId), RpcReport>,
     /// The delivery that led to the open page of a play.
     pub(crate) page_delivery: Cache<Moment, RpcReport>,
     /// The events of the step that sent the frame's subject, if that is a message in flight.
     pub(crate) sending: Cache<(BranchId, MessageNumber), Vec<ClusterEvent>>,
+}
+
+/// Whether the user has gone to a milestone since last stepping.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum MilestoneKeys {
+    #[default]
+    Unused,
+    /// The run is on its way to the milestone.
+    Pending,
+    LedTo(Moment),
 }
 
 /// The value for the most recent key.
@@ -69,8 +82,24 @@ impl RpcReports {
         self.stepping.is_some()
     }
 
+    pub(crate) fn goes_by_milestones(&self) -> bool {
+        self.milestones != MilestoneKeys::Unused
+    }
+
+    /// Whether the last key for a milestone has led to this moment, or is still at work.
+    pub(crate) fn has_gone_to_milestone(&self, moment: Moment) -> bool {
+        [MilestoneKeys::Pending, MilestoneKeys::LedTo(moment)].contains(&self.milestones)
+    }
+
+    /// Ends the stepping, because a milestone is about a whole round and not about its last step.
+    pub(crate) fn expect_milestone(&mut self) {
+        self.stepping = None;
+        self.milestones = MilestoneKeys::Pending;
+    }
+
     /// Expects a step from this moment. The previous report stays until the run has moved.
     pub(crate) fn expect_step(&mut self, moment: Moment) {
+        self.milestones = MilestoneKeys::Unused;
         let previous = self.stepping.take();
         let (report, selected) = previous.map(|it| (it.report, it.selected)).unwrap_or_default();
         self.stepping = Some(Box::new(Stepping { moment, is_pending: true, report, selected }));
@@ -104,6 +133,9 @@ impl RpcReports {
         describe: impl FnOnce() -> Option<RpcReport>,
     ) -> bool {
         let here = simulation.history().here();
+        if self.milestones == MilestoneKeys::Pending && !simulation.has_requested_work() {
+            self.milestones = MilestoneKeys::LedTo(here);
+        }
         self.stepping.take_if(|it| is_running || (!it.is_pending && it.moment != here));
         let Some(stepping) = &mut self.stepping else { return false };
         if stepping.moment != here {

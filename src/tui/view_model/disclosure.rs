@@ -34,8 +34,7 @@ pub(crate) struct Disclosure {
     pub(crate) next_check: bool,
     /// The steps of a log repair: its checks, and the `nextIndex` beside a follower's role.
     pub(crate) repair_steps: bool,
-    /// What a running clock would replace before it can be read: the words on a check that is still to be made, and
-    /// `nextIndex` in place of the timers.
+    /// Pending checks and the `nextIndex` column. A running clock replaces them too quickly to be read.
     pub(crate) brief_details: bool,
     /// The log editor's verdict on the logs.
     pub(crate) log_verdict: bool,
@@ -47,6 +46,8 @@ pub(crate) struct Disclosure {
     pub(crate) steady_layout: bool,
     /// The presenter view's line of keys that lead to a log repair.
     pub(crate) repair_keys: bool,
+    /// The mark on the selected server.
+    pub(crate) selection: bool,
     /// Hints that the zoom would show more of the logs.
     pub(crate) zoom_hints: bool,
     /// The lanes of the Why pane, while no diagram is open.
@@ -69,7 +70,8 @@ impl Disclosure {
         let majority = explanations && !is_answer_pending && !simulation.is_question_next();
         let around_question = Prose::around_question(view);
         let before_question = Prose::before_question(view);
-        let has_texts = narrator.has_texts();
+        // A saved run looks as it did live, even if it has notes.
+        let has_texts = narrator.has_texts() && !narrator.is_saved_run();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
         let is_lecture = ui.log_space().is_lecture;
         Self {
@@ -95,6 +97,7 @@ impl Disclosure {
             repair_keys: !has_texts
                 && ui.medium.has_keys()
                 && !simulation.saved_run().is_some_and(|run| run.is_on_path()),
+            selection: ui.medium.slide().is_none(),
             zoom_hints: !is_lecture && (ui.medium.has_keys() || !ui.presents),
             // A lesson shows no diagram unless the user opens one.
             lanes: !narrator.is_lesson(),

@@ -7,11 +7,12 @@
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`layer`] is an entry in the stack that decides who gets an input.
 //! - [`measures`] has the sizes that depend on the layout, and [`message_list`] the place of the list of messages.
-//! - [`subject`] decides which message a frame is about.
+//! - [`subject`] decides which message a frame is about, and [`milestone`] what it shows of a milestone.
 //! - A [`sheet`] is a pane that consists of text rows.
 //! - [`wording`] turns values and events into text.
 //! - The other files compute what several panes show.
 
+mod caption;
 mod comparison;
 pub(crate) mod deletions;
 mod disclosure;
@@ -20,6 +21,7 @@ mod layer;
 pub(crate) mod log_check;
 pub(crate) mod measures;
 pub(crate) mod message_list;
+mod milestone;
 mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod prose;

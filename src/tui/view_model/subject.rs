@@ -144,6 +144,9 @@ impl<'a> View<'a> {
         if let Some(lost) = self.listed_loss() {
             return Some(self.subject_of_loss(lost));
         }
+        if let Some(report) = self.ui.rpcs.milestone_step.get() {
+            return Some(FrameSubject::of_step(report));
+        }
         Some(match self.page_subject()? {
             PageSubject::InFlight(number) => FrameSubject::Message(
                 self.subject_in_flight(self.cluster.message_in_flight(number)?),

@@ -225,7 +225,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN both act as leader", |m, n| {
         n[0] != n[1] && n.iter().all(|id| m.leaders().any(|s| s.id == *id))
     }),
-    ("Their logs differ from #N", differ_from),
+    ("Their logs differ from #N on", differ_from),
     ("sN's log differs from sN's, beginning at #N", |m, n| m.leads(n[1]) && differ_from(m, n)),
     ("sN has the higher term", |m, n| n[3] == n[1] && m.s(n[1]).term() > m.s(n[0]).term()),
     ("A repair will delete sN's #N", |m, n| {

@@ -137,6 +137,7 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
             let bar = window.shown().lines().last().expect("a bar").to_owned();
             let hints = [
                 "s tick",
+                "n next",
                 "c set/get/del",
                 "x crash",
                 "p split",
@@ -149,7 +150,12 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
                 assert_eq!(*places.entry(hint).or_insert(column), column, "{hint} in `{bar}`");
             }
         }
-        assert!(places.contains_key(if width < 80 { "c set/get/del" } else { "Enter details" }));
+        let last = match width {
+            60 => "c set/get/del",
+            80 => "p split",
+            _ => "Enter details",
+        };
+        assert!(places.contains_key(last), "{places:?}");
     }
 }
 

@@ -56,7 +56,7 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
 fn a_click_on_a_key_in_the_footer_presses_it() {
     let mut window = elected();
     let before = window.view().now().0;
-    window.click_on("s tick").click_on("tick  c set");
+    window.click_on("s tick").click_on("tick  n next");
     assert_eq!(window.view().now().0, before + 2, "on the key, and on its label");
     window.click_on("? help").sees("Help").click_on("Esc close").misses("Help");
     // A status message covers the keys, so a click there only dismisses it.
@@ -90,7 +90,7 @@ fn a_click_on_an_answer_chooses_it() {
 #[test]
 fn a_click_on_a_key_in_the_welcome_text_presses_it() {
     let mut window = TestWindow::of(5);
-    window.click_on("start one yourself").sees("s1 starts an election");
+    window.click_on("start one, and step").sees("s1 starts an election");
 }
 
 #[test]

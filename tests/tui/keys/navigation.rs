@@ -34,9 +34,9 @@ fn a_digit_selects_a_server_for_enter_regardless_of_focus() {
 #[test]
 fn a_search_moves_to_the_next_and_previous_match() {
     let mut window = after(5, "elect s1; settle; load 2; tick 20");
-    window.keys("n");
+    window.keys("S n");
     assert_eq!(window.status_line(), "there is no search yet: press /");
-    window.keys("/ commits Enter");
+    window.keys("Esc / commits Enter");
     let cursor = |window: &TestWindow| window.app.ui.scroll_of(Pane::Why).cursor;
     let newest = cursor(&window);
     window.keys("n");

@@ -80,16 +80,16 @@ fn now_names_the_conflict() {
     window.keys(OWN_CONFLICT);
     for size in [(60, 20), (80, 24), (120, 30), (200, 50)] {
         window.size = size;
-        window.sees("s1 and s4 both act as leader. Their logs differ from #3. A repair will delete s1's #3-5.");
+        window.sees("s1 and s4 both act as leader. Their logs differ from #3 on. A repair will delete s1's #3-5.");
     }
-    window.keys("V").sees("Their logs differ from #3.").keys("V 1 x");
+    window.keys("V").sees("Their logs differ from #3 on.").keys("V 1 x");
     window.sees("s1's log differs from s4's, beginning at #3.").sees("[r] restart s1");
 }
 
 #[test]
 fn now_predicts_no_deletion_before_the_other_entry_is_committed() {
     let mut window = after(3, "elect s1; settle; isolate s1; submit s1 pet=cat; elect s2; tick 2");
-    window.sees("Their logs differ from #2. s2 has the higher term.").misses("will delete");
+    window.sees("Their logs differ from #2 on. s2 has the higher term.").misses("will delete");
     window.keys("s s").sees("A repair will delete s1's #2.");
 }
 

@@ -31,17 +31,17 @@ fn a_saved_run_narrates_what_happened_and_why() {
     );
     window.sees("A saved run. Press n to step through what").sees("PAUSED");
     let wanted = [
-        "s1 starts an election for term 1 because the saved run made its election timer run out",
-        "s2 s3 s4 s5 enter term 1 and vote for s1",
+        "s1 starts an election for term 1",
+        "s2, s3, s4 and s5 vote for s1",
         "becomes leader of term 1",
-        "s1 commits #1 because it counts 3 copies",
         "s1 is asked to set x=5",
+        "s2, s3, s4 and s5 append #2",
         "s1 commits #2",
+        "s2, s3, s4 and s5 commit #2",
         "s1 crashes",
         "s3 starts an election for term 2",
-        "s2 s4 s5 enter term 2 and vote for s3",
+        "s2, s4 and s5 vote for s3",
         "becomes leader of term 2",
-        "s3 commits #3",
         "s1 starts from its disk",
         "The network is split",
     ];
@@ -73,8 +73,9 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
     }
     window.sees("This is where the run ended.");
     assert_eq!(window.view().trace_hash().0, end);
-    // At the end, PgDn starts the narration over.
-    window.keys("PgDn").sees("A saved run.").keys("PgDn PgDn PgDn").sees("becomes leader");
+    assert_eq!(window.keys("PgDn").view().trace_hash().0, end);
+    window.press_until("PgUp", |it| it.app.simulation.history().is_at_start());
+    window.sees("A saved run.").keys("PgDn PgDn PgDn").sees("becomes leader");
     let here = window.view().trace_hash();
     window.keys("x").sees("This is no longer the saved run. Press n").keys("s s PgDn");
     assert_eq!(
@@ -170,8 +171,8 @@ fn actions_of_a_saved_run_are_not_attributed_to_the_viewer() {
             .misses("you or the play")
             .keys("Esc");
     }
-    window.keys("' end Enter / THE RULE Enter").sees("the saved run asked for it");
-    window.keys("w").misses("you or the play").keys("Esc");
+    window.keys("' end Enter / THE RULE Enter Enter").sees("the saved run asked for it");
+    window.keys("Esc w").misses("you or the play").keys("Esc");
     // Actions after its end, or on a different branch, are the viewer's.
     for keys in ["3 P", "PgUp PgUp PgUp 4 P"] {
         window.keys(keys).misses("asked for it").keys("/ is paused Enter Enter");

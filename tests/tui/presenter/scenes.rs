@@ -393,11 +393,10 @@ fn starting_an_election_by_hand_shows_the_ring_until_it_is_won() {
         assert_eq!(window.shown().matches(&count).count(), 1, "{}", window.shown());
         window.sees("s3 starts an election");
         window.press_until("s", |window| {
-            let has_won = window.view().leader().is_some();
-            let expected = if has_won { Scene::Overview } else { Scene::Election };
-            assert_eq!(scene(window), expected, "{}", window.shown());
-            has_won
+            assert_eq!(scene(window), Scene::Election, "{}", window.shown());
+            window.view().leader().is_some()
         });
+        assert_eq!(scene(window.sees("s3 becomes leader").keys("s")), Scene::Overview);
     }
 }
 

@@ -94,7 +94,8 @@ fn a_presenter_can_try_a_crash_and_return_to_the_lecture() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V PgDn PgDn PgDn x").sees("The servers act on their own. Press n to return");
     assert!(
-        side_text(&window.shown(), false).contains("s1 leaves the client of x=2 without an answer")
+        side_text(&window.shown(), false)
+            .contains("s1 leaves the clients of x=1 and x=2 without an answer")
     );
     window.keys("PgDn").sees("All commands go to s1");
 }

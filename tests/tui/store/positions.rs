@@ -59,7 +59,7 @@ fn abridges(shown: &str, real: &str) -> bool {
 /// The number in `+3 keys` or `+3`, or 0 if there is none.
 fn hidden_count(text: &str) -> usize {
     let counter = text.rsplit_once('+').map(|(_, it)| it).filter(|it| !it.contains("value"));
-    counter.map_or(0, |it| it.split([' ', ',', '≠', '!']).next().unwrap().parse().unwrap())
+    counter.map_or(0, |it| it.split([' ', ',', '≠', '!', ')']).next().unwrap().parse().unwrap())
 }
 
 struct Reader<'a> {

@@ -274,46 +274,15 @@ fn a_selected_server_without_incoming_messages_offers_its_own() {
 }
 
 #[test]
-fn the_presenter_view_names_the_messages_that_a_crash_or_a_cut_loses() {
+fn the_presenter_view_mentions_a_loss_only_if_it_is_the_subject() {
     for (history, keys, expected) in [
-        ("elect s2", "4 x", "The vote request from s2 to s4 was lost."),
-        ("elect s1 s2 s6", "4 x", "Messages from s1, s2 and s6 to s4 were lost."),
-        ("elect s6", "6 i", "Messages from s6 to s1, s2, s3, s4, s5 and s7 were lost."),
-        ("elect s5 s6", "6 i", "Messages to and from s6 were lost."),
-        ("elect s1 s7", "p 123|4567 Enter", "Several messages were lost."),
-        ("elect s3; settle; submit Pear=Ripe", "7 x", "The append from s3 to s7 was lost."),
+        ("elect s2", "4 x", "s4 crashes"),
+        ("elect s1 s7", "p 123|4567 Enter", "The network is split"),
+        ("elect s3; settle; submit Pear=Ripe", "7 x", "s7 crashes"),
     ] {
         let mut window = after(7, history).sized(200, 50);
-        window.keys("V").misses(" lost").keys(keys).sees(expected);
-        window.keys("space").misses(expected);
+        window.keys("V").keys(keys).sees(expected).misses(" lost");
+        assert!(all_events(&window).iter().any(|event| matches!(event.fact, Fact::Lost { .. })));
     }
-}
-
-#[test]
-fn the_presenter_view_reports_a_loss_exactly_if_the_crash_or_the_cut_caused_one() {
-    let mut counts = [0, 0];
-    for seed in 0..42 {
-        let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
-        let servers = 3 + seed % 7;
-        let history = format!("elect s1; settle; submit Plum=Sweet; tick {}", seed % 5);
-        let mut window = after(servers, &history).sized(200, 50);
-        let before = window.view().last_event();
-        let server = rng.range(1..=servers);
-        window.keys(&format!("V {server} {}", pick(&mut rng, &["x", "i"])));
-        let mut involved = BTreeSet::new();
-        for event in all_events(&window).iter().filter(|event| event.id > before) {
-            if let Fact::Lost { from, to, kind, .. } = event.fact
-                && kind != MessageKind::Heartbeat
-            {
-                involved.extend([from.to_string(), to.to_string()]);
-            }
-        }
-        let shown = window.shown();
-        let line = shown.lines().find(|it| it.contains("was lost") || it.contains("were lost"));
-        let named = line.and_then(|it| it.split_once(" from ")).map_or("", |(_, rest)| rest);
-        let named = named.split([' ', ',']).filter(|word| word.starts_with('s'));
-        assert_eq!(named.map(str::to_owned).collect::<BTreeSet<_>>(), involved, "\n{shown}");
-        counts[usize::from(involved.is_empty())] += 1;
-    }
-    assert!(counts.iter().all(|count| *count > 5), "{counts:?}");
+    after(7, "elect s2; drop m1; tick").sized(200, 50).keys("V N N").sees(" is lost");
 }

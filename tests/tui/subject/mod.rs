@@ -2,6 +2,6 @@
 
 mod losses;
 mod pages;
-mod random;
+pub mod random;
 mod reader;
 mod steps;

@@ -1,6 +1,6 @@
 //! Puts an event into words, for every pane, prediction, answer and role play. It knows nothing of widths or rows.
 //!
-//! [`describe`] is the only function that does so. Callers may choose among its forms and join them, but never correct
+//! Only [`describe`] words a single event. Callers may choose among its forms and join them, but never correct
 //! them. What can be said from the event alone is next to its declaration, in [`crate::raft::node::event`] and
 //! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
 
@@ -13,13 +13,14 @@ pub(crate) mod removed;
 
 use super::Explanation;
 use crate::raft::ids::NodeSet;
+use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
-use crate::raft::node::event::CommitHold;
 use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
+use crate::raft::node::event::{CampaignCause, CommitHold};
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
-use crate::sim::cluster::event::{ClusterEvent, Fact, answered};
+use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason, answered};
 pub(crate) use circumstances::{Circumstances, Events, OnCopy, are_in_same_step, is_circumstance};
 use circumstances::{earlier_in_step, had_voted_for};
 use disk_write::DiskWrite;
@@ -33,6 +34,8 @@ pub(crate) struct Description {
     pub(crate) explanation: Explanation,
     /// Words that complete the sentence where its reason is not shown: `with its own vote`, `again`.
     pub(crate) detail: Option<String>,
+    /// A line that can follow the sentence in place of its reason, because it adds a fact or avoids a repetition.
+    pub(crate) follow_up: Option<String>,
     /// Set if the event is a refusal.
     pub(crate) refusal: Option<ShortReason>,
     /// Whether the sentence reports entries that were deleted or lost.
@@ -72,11 +75,18 @@ pub(crate) fn describe(
         (Some(removal), _) => format!("{clause} and {removal}"),
     });
     let refusal = refusals::short_reason(event, wording, &because);
+    let follow_up = follow_up(event, run, wording, &because);
     let rule = rule.map(RuleName::row);
     let off = event.off.is_some();
     let explanation =
         Explanation { who: event.node, what, brief, because, has_although, rule, off };
-    Description { explanation, detail: detail(event, run), refusal, is_deletion: removal.is_some() }
+    Description {
+        explanation,
+        detail: detail(event, run),
+        follow_up,
+        refusal,
+        is_deletion: removal.is_some(),
+    }
 }
 
 /// The usual form of [`describe`]: a sentence about one server, and its reason.
@@ -96,6 +106,19 @@ pub(crate) fn loss_reason(
         }
         _ => explain_in(run, event).because,
     }
+}
+
+/// Why a server left several requests without an answer.
+pub(crate) fn unanswered_reason(why: UnknownReason, requests: &str) -> String {
+    let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
+    format!(
+        "it {verb} before it could answer {requests}, so the clients do not know what became of them"
+    )
+}
+
+/// One sentence for the refusals of several servers, each of which has voted in this term.
+pub(crate) fn refusals_after_voting(voters: NodeSet) -> String {
+    format!("{} refuse other candidates: they have already voted", join_with("and", voters.iter()))
 }
 
 /// Says what happened. The result's reason is not used.
@@ -194,6 +217,34 @@ fn detail(event: &ClusterEvent, run: &dyn Circumstances) -> Option<String> {
             let is_repeated = had_voted_for(to, event, run)?
                 && run.was_on(RuleName::VoteClearedInNewTerm, event.id);
             is_repeated.then(|| "again".to_owned())
+        }
+        _ => None,
+    }
+}
+
+fn follow_up(
+    event: &ClusterEvent,
+    run: &dyn Circumstances,
+    wording: Wording,
+    because: &str,
+) -> Option<String> {
+    match event.fact {
+        Fact::Node(Event::Leader { votes, members, .. }) if event.off.is_none() => {
+            Some(format!("because {} of {members} votes is a majority", votes.len()))
+        }
+        Fact::Node(
+            Event::Campaign { why: CampaignCause::Asked, .. }
+            | Event::Precampaign { why: CampaignCause::Asked, .. },
+        ) => Some(format!(
+            "because {} made to run out early",
+            wording.of("its timer was", "their timers were")
+        )),
+        Fact::Node(Event::Truncated { from, mine, .. }) => run
+            .is_uncommitted(LogPosition { index: from, term: mine })
+            .then(|| format!("{because}, and was never committed")),
+        Fact::Written { .. } => {
+            let due = DiskWrite::of(event, run, wording).filter(|it| it.delays_reply)?.due;
+            Some(format!("and cannot reply before that write finishes, which is due at tick {due}"))
         }
         _ => None,
     }

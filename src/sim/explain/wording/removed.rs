@@ -18,6 +18,11 @@ fn removal_by<'a>(event: &ClusterEvent, run: &'a dyn Circumstances) -> Option<&'
     run.cluster()?.node(event.node?)?.removals()?.by_event(event.id)
 }
 
+/// Whether an event removed entries from a log, other than by compaction.
+pub(crate) fn has_removed_entries(event: &ClusterEvent, run: &dyn Circumstances) -> bool {
+    removal_by(event, run).is_some_and(|removal| first_gone(removal, run).is_some())
+}
+
 /// The first and the last index that an `Event::Truncated` deleted. Returns `None` for any other event.
 pub(crate) fn truncated_range(
     event: &ClusterEvent,

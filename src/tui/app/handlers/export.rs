@@ -130,6 +130,13 @@ impl App {
                     self.ui.saved_at = Some(self.simulation.history().here());
                 }
             }
+            Ok(())
+                if name.ends_with(SLIDES_EXTENSION)
+                    && self.simulation.play().is_none()
+                    && self.simulation.has_later_milestones() =>
+            {
+                self.ui.say(partly_saved_text(name));
+            }
             Ok(()) => self.ui.say(format!("saved as {name}")),
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
@@ -159,6 +166,8 @@ impl App {
     fn saved_play_text(&self, name: &str) -> String {
         if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
             format!("saved {name}, but it is not a hand-in: press n to reach the task")
+        } else if self.simulation.has_later_milestones() {
+            partly_saved_text(name)
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
         } else if self.simulation.history().tree().branch_count() > 1 {
@@ -167,6 +176,10 @@ impl App {
             format!("saved as {name}: {}", open_at_end(name))
         }
     }
+}
+
+fn partly_saved_text(name: &str) -> String {
+    format!("saved as {name}, but only up to this moment: n leads to the rest")
 }
 
 /// Whether the play is an exercise without its solution, as students get it.

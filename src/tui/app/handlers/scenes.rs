@@ -5,6 +5,7 @@
 
 use crate::raft::node::Event;
 use crate::raft::transport::MessageKind;
+use crate::session::milestones::Kind;
 use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::explain::conflict::first_conflict_between;
 use crate::tui::state::{App, Scene};
@@ -28,7 +29,12 @@ impl App {
             scene.automatic = Scene::Overview;
         } else if !self.simulation.has_requested_work() {
             scene.decided_at = Some(here);
-            if is_about_open_election(&view) {
+            let has_selected_message = view.is_in_message_list() || view.ui.receiver.is_some();
+            if let Some(milestone) = view.current_milestone().filter(|_| !has_selected_message) {
+                let (automatic, follower) = view.scene_of(&milestone);
+                scene.automatic = automatic;
+                scene.follower = follower.or(scene.follower);
+            } else if is_about_open_election(&view) {
                 scene.automatic = Scene::Election;
             } else if let Some(follower) = view.follower_repaired_by_subject().filter(|_| has_moved)
             {
@@ -103,7 +109,13 @@ fn has_user_started_election(view: &View<'_>) -> bool {
 /// Whether the work that a scene shows is finished.
 fn is_over(scene: Scene, view: &View<'_>) -> bool {
     match scene {
-        Scene::Election => view.current_leader().is_some(),
+        Scene::Election => {
+            // The ring stays for the moment of the win.
+            let main = view.simulation.milestones().latest().and_then(|it| it.main_event());
+            let has_just_won =
+                main.is_some_and(|it| it.kind == Kind::Win && it.event.tick == view.cluster.now());
+            view.current_leader().is_some() && !has_just_won
+        }
         Scene::Repair => {
             // A crash or a cut only interrupts a repair.
             let follower = view.ui.scene.follower.and_then(|id| view.cluster.node(id));

@@ -57,13 +57,14 @@ impl App {
             self.ui.pane_scroll_mut(pane).put(row, Extent { count: row_count, page: 1 });
             if pane == Pane::Why {
                 self.ui.follows_newest = false;
-                self.ui.say("found; F follows the newest events again");
             }
+            let status = if pane == Pane::Why && self.simulation.text_counts().is_none() {
+                "found; n goes to the next match, and F follows the newest events again"
+            } else {
+                "found; n goes to the next match, until you press another key"
+            };
+            self.ui.say_about(StatusTopic::SearchMatch, status);
             if self.simulation.text_counts().is_some() {
-                self.ui.say_about(
-                    StatusTopic::SearchMatch,
-                    "found; n goes to the next match, until you press another key",
-                );
                 self.ui.is_text_focused = false;
             }
         } else {

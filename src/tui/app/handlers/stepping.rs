@@ -3,9 +3,9 @@
 use super::actions::NEW_BRANCH;
 use crate::session::Simulation;
 use crate::session::next_message::{NoMessage, SilenceReason};
-use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, MessageAction, Pick};
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
+use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
@@ -72,11 +72,14 @@ impl App {
         if self.ui.is_running
             || self.simulation.is_live()
             || self.simulation.narrator().is_playing()
+            || self.ui.rpcs.has_gone_to_milestone(self.simulation.history().here())
         {
             return;
         }
         let is_by_hand = |action: &Action| {
-            matches!(action, Action::Step(_)) || is_delivery(action) || is_drop(action)
+            // Going to a milestone is recorded as steps too.
+            let is_step = matches!(action, Action::Step(_)) && !self.ui.rpcs.goes_by_milestones();
+            is_step || is_delivery(action) || is_drop(action)
         };
         if self.last_action().is_some_and(is_by_hand) && !self.simulation.is_at_text() {
             let moment = self.simulation.history().here();
@@ -119,6 +122,14 @@ impl App {
         let describe = |(_, id)| describe_step(simulation, &history.step_of(id).ok()?, may_predict);
         self.ui.rpcs.past_delivery.refresh(event, describe);
 
+        let view = self.view();
+        let pictured = view.current_milestone().and_then(|it| view.pictured_event(&it));
+        let pictured = pictured.map(|it| (here, it.event.id));
+        self.ui.rpcs.milestone_step.refresh(pictured, |(_, id)| {
+            let step = history.step_of(id).ok().filter(|step| is_current(step, history.view()))?;
+            describe_step(simulation, &step, may_predict)
+        });
+
         let follows_delivery =
             self.last_action().is_some_and(is_delivery) && simulation.is_first_text_of_moment();
         let moment = follows_delivery.then_some(here);
@@ -141,6 +152,13 @@ impl App {
         let selected = self.view().selected_event()?;
         matches!(selected.cause, Cause::Message(_)).then_some(selected.id)
     }
+}
+
+/// Whether the servers that acted in an earlier step still have the term and the log with which it left them.
+fn is_current(step: &StepRecord, now: ClusterView<'_>) -> bool {
+    let state = |node: NodeView<'_>| (node.hard_state().term, node.log().last());
+    let mut servers = step.events.iter().filter_map(|event| event.node);
+    servers.all(|id| step.after.view().node(id).map(state) == now.node(id).map(state))
 }
 
 /// Whether an action delivers a single message.

@@ -96,7 +96,8 @@ pub(super) fn label_below(
         message.has_arrived
             && own_events.any(|it| Deletion::by_event(view.simulation, it).is_some())
     });
-    if view.subject_link().is_some() && !has_subject_deleted && !deletion.is_loss() {
+    let is_current = has_subject_deleted || view.milestone_has_deletion_by(server);
+    if view.subject_link().is_some() && !is_current && !deletion.is_loss() {
         labels
             .splice(..0, [format!("{server} {verb} {object} earlier"), format!("{verb} earlier")]);
     }

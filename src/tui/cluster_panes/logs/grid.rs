@@ -240,7 +240,7 @@ impl Outline {
         builder.show_in_order(writes, Form::Expanded);
     }
 
-    /// Shows the terms that take precedence over all but the key commands in logs that scroll.
+    /// In logs that scroll, shows the terms that rank just below the key commands.
     fn show_main_terms(&self, builder: &mut GridBuilder<'_>) {
         if let Some(conflict) = &self.conflict {
             let first = *conflict.start();

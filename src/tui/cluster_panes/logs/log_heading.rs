@@ -231,7 +231,9 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     }
     let live_rows = table.rows.iter().filter(|row| row.server.is_some_and(NodeView::is_up));
     let mut live_cells = live_rows.flat_map(|row| &row.cells);
+    // On a projector, this sample stands above the store's heading, and reads as a statement about the store.
     if view.committed() > Index::ZERO
+        && !view.ui.presents
         && live_cells.any(|(_, cell)| cell.mark == ' ' && !cell.command.is_empty())
     {
         add(Span::styled(" not known to be committed ", theme.command(Term::ZERO, false)), &[""]);

@@ -49,7 +49,7 @@ pub(super) fn conflict(view: &View<'_>) -> Option<RangeInclusive<Index>> {
     Some(first..=last)
 }
 
-/// Whether commands conflict, or did so until a repair that no write has followed yet.
+/// Whether commands conflict. After a repair, this stays true until the next write.
 pub(super) fn has_conflicting_commands(view: &View<'_>) -> bool {
     newest(view).is_some_and(|newest| !first_on_each_side(view, newest).is_empty())
 }

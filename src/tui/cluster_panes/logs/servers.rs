@@ -152,6 +152,7 @@ pub(super) fn draw_name(
     is_pointed_at: bool,
     pen: &mut Pen<'_>,
 ) {
+    let is_selected = is_selected && view.shows().selection;
     let theme = view.theme;
     let style = if is_selected {
         pen.symbol(theme.signs.selected, theme.loud());

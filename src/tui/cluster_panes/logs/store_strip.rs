@@ -28,7 +28,7 @@ impl<'a> KeyColumn<'a> {
         Self { width: columns(&name) + 1 + values.width(), name, is_name_in_heading: false, values }
     }
 
-    /// The columns that this one lacks to say in words that a server does not have its key.
+    /// The extra width that this column needs to say that its key is not set.
     fn width_for_absence(&self, view: &View<'_>) -> u16 {
         let mut stores = view.seen_nodes().filter(|node| node.store().iter().len() > 0);
         if stores.all(|node| self.values.text_of(node.id()).is_some()) {
@@ -134,7 +134,13 @@ impl<'a> StoreStrip<'a> {
         let is_hidden = |key: &&&[u8]| shown.iter().all(|column| column.values.key != **key);
         let differing = self.differing_keys.as_ref().map(|it| it.iter().filter(is_hidden).count());
         if count == 0 || differing == Some(0) {
-            return hidden_keys(count, width);
+            let keys = hidden_keys(count, width);
+            // The presenter view has no title above the store, and "+1 key" alone would seem to mean a new key.
+            if view.ui.presents && count > 0 && !shown.iter().any(|it| it.is_name_in_heading) {
+                let wordings = [format!("store ({keys})"), format!("store (+{count})"), keys];
+                return words::first_that_fits(wordings, width);
+            }
+            return keys;
         }
         let (keys, sign) = (hidden_keys(count, u16::MAX), view.theme.differs_sign());
         let verb = if differing == Some(1) { "differs" } else { "differ" };

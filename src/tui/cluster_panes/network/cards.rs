@@ -128,7 +128,7 @@ pub(super) fn draw(view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
     for (node, area) in view.cluster.nodes().zip(&ring.cards) {
         if ring.is_legible(node.id()) {
             let card = Card::new(view, node, *area, mixes_terms);
-            if view.is_selected(node.id()) {
+            if view.shows().selection && view.is_selected(node.id()) {
                 card.draw_selected(ring.area, buffer);
             } else {
                 card.draw(buffer);

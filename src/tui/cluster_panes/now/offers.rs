@@ -128,6 +128,11 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         Situation::Led { votes, .. } => idle_offers(view, votes.server()),
         _ => Vec::new(),
     };
+    if matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
+        && view.can_review_repair()
+    {
+        offers.insert(0, Offer::new(BindingId::PreviousMilestone, "review the repair"));
+    }
     if view.ui.is_running {
         // Put these last, so that the other offers do not shift each time a cut-off server starts an election.
         offers.extend(step.into_iter().chain(follow));

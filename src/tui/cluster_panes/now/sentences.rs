@@ -21,9 +21,15 @@ const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     let mut sentences = describe_situation(view, situation);
     let leaders = view.facts.servers_where(|node| node.role() == Some(Role::Leader));
-    let is_named = |id: NodeId| sentences.iter().any(|it| it.contains(&id.to_string()));
+    let is_named = |id: NodeId| {
+        let name = id.to_string();
+        sentences
+            .iter()
+            .flat_map(|it| it.split(|c: char| !c.is_alphanumeric()))
+            .any(|word| word == name)
+    };
     if leaders.len() > 1 && !leaders.iter().all(is_named) {
-        // The first sentence of these situations stands alone, and a second leader matters more than the rest.
+        // Put it second where possible, because later sentences may be cut.
         let index = match situation {
             Situation::Disturbed { .. } | Situation::NoMajority { .. } => sentences.len().min(1),
             _ => sentences.len(),
@@ -160,7 +166,7 @@ fn describe_divergence(divergence: Divergence<'_>) -> Vec<String> {
     let absent = divergence.absent.id();
     let both_lead = divergence.absent.role() == Some(Role::Leader);
     let mut sentences = vec![if both_lead {
-        format!("{absent} and {leader} both act as leader. Their logs differ from #{first}.")
+        format!("{absent} and {leader} both act as leader. Their logs differ from #{first} on.")
     } else {
         format!("{absent}'s log differs from {leader}'s, beginning at #{first}.")
     }];

@@ -108,7 +108,12 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
             let is_in_step = |event: &ClusterEvent| events.iter().any(|it| it.id == event.id);
             row_of_events(view, events, &is_in_step, first_row)
         }
-        Some(FrameSubject::Other) | None => row_of_last_step(view, first_row).map(MainRow::Listed),
+        Some(FrameSubject::Other) | None => {
+            let main =
+                view.current_milestone().and_then(|it| it.main_event()).map(|it| it.event.id);
+            let row = main.and_then(|id| listed_row(view, id, &|event| event.id == id, first_row));
+            row.or_else(|| row_of_last_step(view, first_row)).map(MainRow::Listed)
+        }
     }
 }
 

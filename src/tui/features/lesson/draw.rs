@@ -8,7 +8,6 @@ use crate::raft::text::join_with;
 use crate::session::course::lesson::last_sentence;
 use crate::session::course::practice;
 use crate::session::simulation::OpenPlay;
-use crate::session::story::auto_narration::StoryStop;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
@@ -17,7 +16,7 @@ use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
-use crate::tui::view_model::step_words::{self, is_deletion, is_worth_showing};
+use crate::tui::view_model::step_words::{is_deletion, is_worth_showing};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 
 pub(crate) const PANE: PaneRow =
@@ -40,9 +39,7 @@ fn sheet_with_rows(view: &View<'_>, rows: Vec<SheetRow>) -> Sheet {
         Some((current, total)) if simulation.page() == Some(Page::LeftStory) => {
             format!("left at {current} of {total}")
         }
-        Some((0, total)) if simulation.narrator().is_saved_run() => {
-            words::count(total as u64, "event", "events")
-        }
+
         Some((0, total)) => words::count(total as u64, "page", "pages"),
         Some((current, total)) => format!("{current} of {total}"),
         None => String::new(),
@@ -122,20 +119,24 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
             None => Vec::new(),
         },
         Page::Saved(0) => paragraphs(&saved_run_introduction(simulation)),
-        Page::Saved(stop_count) => {
-            let stops = simulation.saved_run().map(|run| run.stops_on_page(stop_count));
-            saved_run_rows(view, stops.unwrap_or_default())
+        Page::Saved(_) => {
+            let latest = simulation.milestones().latest();
+            latest.map(|it| view.caption_with_remarks(&it)).unwrap_or_default()
         }
         Page::SavedEnd => {
-            let stops = simulation.saved_run().map(|run| run.stops_at_end());
-            let mut rows = saved_run_rows(view, stops.unwrap_or_default());
-            let end = "This is where the run ended. Carry on from here, or press n to read it again from the start.";
+            let mut rows = view
+                .current_milestone()
+                .map(|it| view.caption_with_remarks(&it))
+                .unwrap_or_default();
             if view.ui.medium.slide().is_none() {
-                rows.extend(paragraphs(end));
+                rows.push(SheetRow::Text("This is where the run ended.".to_owned()));
             }
             rows
         }
-        Page::Own(_) => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),
+        Page::Own(_) => match view.current_milestone() {
+            Some(milestone) => view.caption_with_remarks(&milestone),
+            None => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),
+        },
         Page::Question(position) => question_rows(view, position),
         Page::Reply(position) => wrong_guess_rows(view, position),
         Page::Text(position) => text_rows(view, position),
@@ -326,43 +327,6 @@ fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
     text.pointers
         .retain(|pointer| view.pointers().iter().any(|shown| shown.servers == pointer.servers));
     text
-}
-
-/// The text of one stop in a saved run.
-#[derive(PartialEq)]
-enum StopText {
-    Event { sentence: String, reason: String },
-    Note(String),
-}
-
-/// The events of a saved run with their reasons, and any notes in it.
-fn saved_run_rows(view: &View<'_>, stops: &[StoryStop]) -> Vec<SheetRow> {
-    let mut texts: Vec<_> = stops.iter().filter_map(|stop| stop_text(view, stop)).collect();
-    // One sentence can cover several events.
-    texts.dedup();
-    let mut rows = Vec::new();
-    for text in texts {
-        match text {
-            StopText::Event { sentence, reason } => {
-                rows.push(SheetRow::Bold(words::escaped(&sentence)));
-                rows.push(SheetRow::Text(words::escaped(&reason)));
-            }
-            StopText::Note(note) => rows.extend(paragraphs(&without_pointing(&note))),
-        }
-    }
-    rows
-}
-
-fn stop_text(view: &View<'_>, stop: &StoryStop) -> Option<StopText> {
-    match stop {
-        StoryStop::Event(event) => {
-            let step_words = step_words::words_of(view, *event)?;
-            // No full stop, because the reason continues the sentence.
-            let sentence = words::capitalized(&step_words.what);
-            Some(StopText::Event { sentence, reason: step_words.reason() })
-        }
-        StoryStop::Note(_, note) => Some(StopText::Note(note.to_string())),
-    }
 }
 
 /// The text after leaving a play: how to return, and anything surprising about the new path.

@@ -15,7 +15,7 @@ use crate::session::course::lesson::Attempt;
 use crate::session::course::practice::Problem;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
-use crate::tui::features::{alarm, role_play};
+use crate::tui::features::{alarm, milestones, role_play};
 use crate::tui::state::{App, Pane, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
@@ -94,8 +94,15 @@ pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
         return Ok(());
     }
     if app.simulation.narrator().is_saved_run() && !app.ui.has_unread_alarm_or_note() {
-        step_narration(app, Direction::Forward);
-        return Ok(());
+        if !app.simulation.saved_run().is_some_and(|run| run.is_at_end()) {
+            step_narration(app, Direction::Forward);
+            return Ok(());
+        }
+        // The user may have carried on from the end, and gone back.
+        if app.simulation.replays_known_path() {
+            return milestones::go_to_next(app);
+        }
+        return Err("this is the end of the saved run: N goes back, and s carries on".into());
     }
     if app.ui.has_unread_alarm_or_note() || !app.simulation.narrator().has_texts() {
         alarm::dismiss_and_resume(app);
@@ -264,6 +271,7 @@ pub(crate) fn go_to_previous_text(app: &mut App) -> KeyResult {
 /// Moves forward or back through the automatic narration of a saved run.
 fn step_narration(app: &mut App, direction: Direction) {
     pause_for_text(app);
+    milestones::show_milestone(app);
     let result = app.simulation.turn_saved_page(direction == Direction::Back);
     match result {
         Ok(None) => app.ui.say("this is the start of the saved run"),

@@ -14,7 +14,7 @@ pub(super) fn refusal(view: &View<'_>) -> Option<&'static str> {
     } else if !view.is_what_if() {
         Some("there is nothing to return to: m marks this moment, and I edits it")
     } else if view.ui.earlier_runs > 0 {
-        Some("this run is no longer next to its original: L then u goes through the open runs")
+        Some("Y cannot reach the original run from here: L then u goes through the open runs")
     } else if view.ui.preferences.in_browser {
         Some("the original run is no longer open")
     } else {

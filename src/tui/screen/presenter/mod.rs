@@ -60,7 +60,7 @@ pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     }
 }
 
-/// The room that a frame had for its words.
+/// The area of a frame's text, and whether its headline was cut.
 #[derive(Default)]
 pub(crate) struct Drawn {
     /// Empty if the frame has no text.

@@ -15,6 +15,9 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
+/// A width at which no sentence is wrapped.
+const UNWRAPPED_WIDTH: u16 = 10_000;
+
 /// Returns the frame and its text, or `None` if the layout is too small for the text or the headline.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<(Buffer, String)> {
     if layout.class == SizeClass::TooSmall || !view.presenter_fits(layout) {
@@ -24,13 +27,29 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<(Buffer, String)>
     let drawn = super::draw(view, layout, &mut frame);
     view.ui.preferences.adapt_colors(layout.area, &mut frame);
 
-    let mut lines = lines(view, view.ui.medium.slide()?, drawn.text_area);
-    lines.retain(|line| line.width() > 0);
-    if drawn.is_headline_cut || cells(lines.len()) > drawn.text_area.height {
+    let page = view.ui.medium.slide()?;
+    let height = lines(view, page, drawn.text_area).iter().filter(|line| line.width() > 0).count();
+    if drawn.is_headline_cut || cells(height) > drawn.text_area.height {
         return None;
     }
-    let lines: Vec<_> = lines.iter().map(|line| line.to_string().trim().to_owned()).collect();
-    Some((frame, lines.join(" ")))
+    Some((frame, alternative_text(view, page, drawn.text_area)))
+}
+
+fn alternative_text(view: &View<'_>, page: &SlidePage, area: Rect) -> String {
+    // A caption has no full stops. Without wrapping, each of its sentences is one line.
+    let is_caption = page.kind == SlideKind::Page && view.simulation.saved_run().is_some();
+    let area = if is_caption { Rect { width: UNWRAPPED_WIDTH, ..area } } else { area };
+    let mut text = String::new();
+    for line in lines(view, page, area).iter().filter(|line| line.width() > 0) {
+        let line = line.to_string();
+        let needs_stop =
+            is_caption && !text.ends_with(['.', '?', '!']) && !line.starts_with("because");
+        if !text.is_empty() {
+            text.push_str(if needs_stop { ". " } else { " " });
+        }
+        text.push_str(line.trim());
+    }
+    text
 }
 
 pub(crate) fn title(simulation: &Simulation) -> String {
@@ -60,11 +79,13 @@ pub(super) fn lines(view: &View<'_>, page: &SlidePage, area: Rect) -> Vec<Line<'
                 add_paragraph(about, theme.loud());
             }
             if let Some(tick) = view.simulation.saved_run().and_then(|run| run.first_kept_tick()) {
-                let text =
-                    format!("This run is too long to show in full, so it skips to tick {tick}.");
+                let text = format!(
+                    "This run is too long to show in full, so its events begin at tick {tick}."
+                );
                 add_paragraph(&text, theme.text());
             }
         }
+        SlideKind::Ending => add_paragraph("This is how the run ended.", theme.loud().bold()),
         SlideKind::Page => return text_lines(view, area),
         SlideKind::Solution(statements) => {
             add_paragraph(&format!("One way to do it: {}.", statements.join("; ")), theme.text());

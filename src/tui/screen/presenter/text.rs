@@ -1,18 +1,18 @@
-//! The presenter view's text: a page of the play, the last RPC, or the latest event.
+//! The presenter view's text: a page of the play, the last RPC, or the latest milestone.
 
 use crate::raft::node::Event;
 use crate::session::Page;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
-use crate::tui::cluster_panes::{network, now};
-use crate::tui::screen::reading_column::page_lines;
+use crate::sim::history::Remark;
+use crate::tui::cluster_panes::now;
+use crate::tui::screen::reading_column::{page_lines, presenter_lines};
 use crate::tui::toolkit::pen::cells;
-use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
 use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
-use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing};
+use crate::tui::view_model::sheet::SheetRow;
+use crate::tui::view_model::step_words::is_turning_point;
 use ratatui::layout::{Rect, Size};
-use ratatui::style::Style;
 use ratatui::text::Line;
 
 /// Whether an event is a vote, a refused vote or a turning point. Commits are left to the text that follows.
@@ -21,16 +21,6 @@ fn is_decisive(event: &ClusterEvent) -> bool {
         matches!(event.fact, Fact::Node(Event::VoteGranted { .. } | Event::VoteDenied { .. }));
     let is_commit = matches!(event.fact, Fact::Node(Event::Commit { .. }));
     is_vote || (is_turning_point(event) && !is_commit)
-}
-
-/// Whether a candidate casts or counts its own vote. The start of its election is the better text, because the
-/// headline usually has the count.
-fn is_own_vote(event: &ClusterEvent) -> bool {
-    match event.fact {
-        Fact::Node(Event::VoteGranted { to, .. }) => event.node == Some(to),
-        Fact::Node(Event::VoteCounted { from, .. }) => event.node == Some(from),
-        _ => false,
-    }
 }
 
 /// Fits the lines into `height` rows. Drops blank lines first, then joins the overflow into the last row, where the pen
@@ -48,7 +38,7 @@ pub(super) fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<
     lines
 }
 
-/// The play's text and the RPC of the last step, or else the latest event and its reason.
+/// The play's text and the RPC of the last step, or else the latest milestone's caption.
 pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     let is_at_text = view.simulation.is_at_text();
     if let Some(report) = view.stepped_rpc() {
@@ -61,57 +51,65 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
         lines.extend(fitting_rpc_lines(report, view.theme, size));
         return lines;
     }
-    if is_at_text {
-        return page_lines(view, area);
-    }
-    let mut lines = Vec::new();
-    if view.simulation.page() == Some(Page::LeftStory) {
-        lines = page_lines(view, area);
-        lines.push(Line::default());
-    }
-    let mut add_paragraph = |text: &str, style: Style| {
-        lines.extend(wrap(text, area.width).into_iter().map(|line| Line::styled(line, style)));
-    };
-
-    // During the animation to a text there is time only for decisive events. The text gives the reasons.
-    let is_animating = view.simulation.page().is_some_and(Page::is_animation);
-    let newest = if is_animating {
-        view.simulation.newest_in_playback(|event| is_decisive(event) && view.may_show(event))
-    } else {
-        view.simulation
-            .feed()
-            .newest_first()
-            .find(|event| is_worth_showing(event) && !is_own_vote(event) && view.may_show(event))
-    };
-    let emphasis = view.theme.loud();
-    // Describe a recent deletion instead of the newest event, which would only be the end of the same log repair.
-    if let [deletion, details @ ..] = &view.deletion_sentences()[..] {
-        add_paragraph(deletion, emphasis.bold());
-        add_paragraph(&details.join(" "), view.theme.text());
-        return lines;
-    }
-    match newest {
-        Some(event) => {
-            add_paragraph(&view.simulation.explain(event).sentence(), emphasis.bold());
-            if !is_animating {
-                let form = view.simulation.form_of_user_reason(event);
-                if let Some(reason) = form.without_cause(view.simulation.explain(event).reason()) {
-                    add_paragraph(&reason, view.theme.text());
-                }
-                for sentence in now::presenter_sentences(view) {
-                    add_paragraph(&sentence, emphasis);
-                }
-            }
+    let page = view.simulation.page();
+    let (mut lines, rows) = match page {
+        Some(Page::Way(_)) => (Vec::new(), animation_rows(view)),
+        Some(Page::Saved(1..) | Page::SavedEnd) => (page_lines(view, area), situation_rows(view)),
+        Some(Page::LeftStory) => {
+            ([page_lines(view, area), vec![Line::default()]].concat(), caption_rows(view))
         }
-        None if is_animating => add_paragraph("Watch what happens.", emphasis),
-        None if view.simulation.is_busy() => {}
-        None => add_paragraph("space: watch it happen", emphasis),
-    }
-    if let Some(sentence) = network::losses::sentence(view).filter(|_| !is_animating) {
-        let loss_lines = wrap(&sentence, area.width);
-        if cells(lines.len() + loss_lines.len()) <= area.height {
-            lines.extend(loss_lines.into_iter().map(|line| Line::styled(line, view.theme.lost())));
-        }
-    }
+        Some(_) => return page_lines(view, area),
+        None => (Vec::new(), caption_rows(view)),
+    };
+    lines.extend(presenter_lines(view, rows, area));
     lines
+}
+
+/// During the animation to a text there is time only for decisive events. The text gives the reasons.
+fn animation_rows(view: &View<'_>) -> Vec<SheetRow> {
+    let newest = view.simulation.newest_in_playback(|it| is_decisive(it) && view.may_show(it));
+    deletion_rows(view).unwrap_or_else(|| match newest {
+        Some(event) => vec![SheetRow::Bold(view.simulation.explain(event).sentence())],
+        None => vec![SheetRow::Bright("Watch what happens.".to_owned())],
+    })
+}
+
+fn caption_rows(view: &View<'_>) -> Vec<SheetRow> {
+    let caption = if let Some(milestone) = view.current_milestone() {
+        view.caption_with_remarks(&milestone)
+    } else if let Some(latest) = view.simulation.milestones().latest_with(|it| view.may_show(it)) {
+        let is_new = latest.events.iter().any(|it| it.event.tick == view.cluster.now());
+        // Once time goes on, a recent deletion says more than the end of the same repair.
+        if (view.ui.is_running || !is_new)
+            && let Some(rows) = deletion_rows(view)
+        {
+            return rows;
+        }
+        view.caption(&latest)
+    } else if view.simulation.is_busy() || view.ui.is_running || !view.simulation.feed().is_empty()
+    {
+        Vec::new()
+    } else {
+        vec![
+            SheetRow::Bright("space: watch it happen".to_owned()),
+            SheetRow::Bright("n: go to the next milestone".to_owned()),
+        ]
+    };
+    [caption, situation_rows(view)].concat()
+}
+
+fn deletion_rows(view: &View<'_>) -> Option<Vec<SheetRow>> {
+    let sentences = view.deletion_sentences();
+    let (deletion, details) = sentences.split_first()?;
+    Some(vec![SheetRow::Bold(deletion.clone()), SheetRow::Text(details.join(" "))])
+}
+
+fn situation_rows(view: &View<'_>) -> Vec<SheetRow> {
+    // A note has the last word, because it may be a question that these sentences would answer.
+    let remarks = view.current_milestone().unwrap_or_default().remarks;
+    if remarks.iter().any(|it| matches!(it, Remark::Note(_))) {
+        return Vec::new();
+    }
+    let text = now::presenter_sentences(view).join(" ");
+    if text.is_empty() { Vec::new() } else { vec![SheetRow::blank(), SheetRow::Bright(text)] }
 }

@@ -7,6 +7,8 @@ use strum::VariantArray;
 pub(crate) enum BindingId {
     RunOrPause,
     Tick,
+    NextMilestone,
+    PreviousMilestone,
     Step,
     FollowServer,
     Back,

@@ -2,7 +2,7 @@
 
 use crate::session::Page;
 use crate::tui::state::played_server::RolePlayStage;
-use crate::tui::state::{Mode, Modes, Pane};
+use crate::tui::state::{Mode, Modes, Pane, StatusTopic};
 use crate::tui::view_model::View;
 
 impl View<'_> {
@@ -49,7 +49,9 @@ impl View<'_> {
                 _ => true,
             };
             let modes = self.row(self.top_pane().unwrap_or_default()).modes.list;
-            modes.iter().copied().filter(is_active).collect()
+            let has_match = self.ui.status_topic() == Some(StatusTopic::SearchMatch);
+            let search = has_match.then_some(Mode::Search);
+            search.into_iter().chain(modes.iter().copied().filter(is_active)).collect()
         })
     }
 

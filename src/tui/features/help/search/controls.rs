@@ -28,6 +28,7 @@ const ESSENTIAL_KEYS: [(&str, &[(Control, &str)]); 4] = [
         "Time",
         &[
             (Control::Key(BindingId::RunOrPause), "run or pause the clock"),
+            (Control::Key(BindingId::NextMilestone), "next milestone; N: back"),
             (Control::Key(BindingId::Tick), "advance by one tick"),
             (Control::Key(BindingId::Step), "go on to the next event"),
             (Control::Key(BindingId::FollowServer), "go to a server's next RPC"),
@@ -76,6 +77,8 @@ const ACTION_WORDS: &[(BindingId, &str)] = &[
     (BindingId::RunOrPause, "run, pause, resume, start, stop, continue, unpause"),
     (BindingId::Tick, "tick, advance, wait"),
     (BindingId::Step, "step"),
+    (BindingId::NextMilestone, "next milestone"),
+    (BindingId::PreviousMilestone, "previous milestone"),
     (BindingId::FollowServer, "follow"),
     (BindingId::Back, "back, go back, rewind"),
     (BindingId::Undo, "undo, revert"),

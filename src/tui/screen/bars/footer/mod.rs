@@ -33,6 +33,7 @@ const HINT_GAP: u16 = 2;
 const FOOTER_KEY_ORDER: &[BindingId] = &[
     BindingId::RunOrPause,
     BindingId::Tick,
+    BindingId::NextMilestone,
     BindingId::Write,
     BindingId::Crash,
     BindingId::Split,

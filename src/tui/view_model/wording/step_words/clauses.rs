@@ -19,6 +19,7 @@ pub(super) struct Clause<'a> {
     /// The event's index within the step.
     pub(super) index: usize,
     pub(super) explanation: Explanation,
+    pub(super) follow_up: Option<String>,
     text: String,
     /// The form of `text` for a sentence that does not fit on its line.
     pub(super) brief: String,
@@ -55,7 +56,7 @@ pub(super) fn step_clauses<'a>(
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
         let is_explained = explained.contains(&event.id);
-        let Description { explanation, detail, refusal, is_deletion } =
+        let Description { explanation, detail, follow_up, refusal, is_deletion } =
             describe(event, run, row.wording());
         let is_common = |detail: &String| {
             counterparts(view, row, index).all(|other| other.detail.as_ref() == Some(detail))
@@ -81,6 +82,7 @@ pub(super) fn step_clauses<'a>(
             event,
             index,
             explanation,
+            follow_up,
             text,
             brief,
             importance,

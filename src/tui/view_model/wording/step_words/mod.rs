@@ -11,6 +11,7 @@ use super::words::first_that_fits;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::nodes;
+use crate::raft::text::join_with;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::explain::wording::Circumstances;
@@ -22,6 +23,9 @@ use crate::tui::view_model::deletions::Deletion;
 use clauses::{Clause, join_clauses, shorten_to_fit, step_clauses};
 use series::{describe_delays, hides_retries, is_delay_series, is_rejection_series, request_names};
 use std::fmt::Write;
+
+/// The width of a sentence that need not fit on a line.
+const ANY_WIDTH: u16 = u16::MAX;
 
 /// The wording of one row.
 pub struct StepWords<'a> {
@@ -41,6 +45,15 @@ impl<'a> StepWords<'a> {
     /// Words a row whose step has these events (at least one), for lines of `width` columns.
     pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], width: u16) -> Self {
         Self::new(view, view.simulation, row, step, width, &[])
+    }
+
+    /// Like [`Self::of`], for a text that may take several lines, and so has room to write `s2, s3 and s4`.
+    pub(crate) fn for_caption(
+        view: &'a View<'a>,
+        row: &'a FeedRow,
+        step: &[&'a ClusterEvent],
+    ) -> Self {
+        Self::of(view, row, step, ANY_WIDTH)
     }
 
     /// Like [`Self::of`], but without the reasons that the Now pane gives in the same frame.
@@ -87,7 +100,7 @@ impl<'a> StepWords<'a> {
                 nodes(to)
             ));
         }
-        let subject = subject(view, row, first);
+        let subject = subject(view, row, first, width);
         let free_width = width.saturating_sub(columns(&subject) + columns(&repeat_note));
         if leaves_client(first) && step.len() > 1 {
             let requests = request_names(view, step);
@@ -103,13 +116,13 @@ impl<'a> StepWords<'a> {
 }
 
 /// The row's servers, followed by a space: `s1 and s2 `, `s1 s2 s3 `. Empty if it has none.
-fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
+fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent, width: u16) -> String {
     let feed = view.simulation.feed();
     let mut servers: Vec<_> = first.node.into_iter().collect();
     servers.extend(row.others.iter().filter_map(|&position| feed.get(position)?.node));
     servers.sort_unstable();
-    if let [a, b] = servers[..] {
-        return format!("{a} and {b} ");
+    if servers.len() == 2 || (servers.len() > 2 && width == ANY_WIDTH) {
+        return join_with("and", servers) + " ";
     }
     let mut names = String::new();
     for server in servers {
@@ -182,7 +195,7 @@ pub fn receivers(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> Vec<No
 pub fn words_of<'a>(view: &'a View<'a>, event: EventId) -> Option<StepWords<'a>> {
     let feed = view.simulation.feed();
     let row = view.rows().iter().rfind(|row| has_event(row, feed, event))?;
-    Some(StepWords::of(view, row, &events_of(view, row), u16::MAX))
+    Some(StepWords::for_caption(view, row, &events_of(view, row)))
 }
 
 /// A row's events: those of its step, or the current event of a cause walk.

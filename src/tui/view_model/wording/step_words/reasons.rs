@@ -5,21 +5,17 @@ use super::series::{hides_retries, is_delay_series, request_names};
 use super::{StepWords, events_of, receivers};
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, Wording};
+use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::sim::check::{Invariant, has_too_few_votes};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
-use crate::sim::cluster::event::{Fact, Outcome, UnknownReason};
-use crate::sim::explain::wording::disk_write::DiskWrite;
-use crate::sim::explain::wording::{explain_in, loss_reason};
+use crate::sim::cluster::event::{Fact, Outcome};
+use crate::sim::explain::wording::{explain_in, loss_reason, unanswered_reason};
 use crate::sim::explain::{Explanation, has_obvious_reason};
 use crate::tui::view_model::View;
 use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::describe_back_off;
-
-/// The actors that a reason need not name.
-const USERS: [Actor; 2] = [Actor::You, Actor::Person];
 
 /// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
 /// is truncated.
@@ -100,30 +96,19 @@ impl<'a> StepWords<'a> {
             }
             _ if main.is_explained || has_obvious_reason(event) => None,
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
-            Fact::Node(Event::Leader { votes, members, .. })
-                if were_all_rules_on(self.view, event) =>
-            {
-                let text = format!("because {} of {members} votes is a majority", votes.len());
-                Some(CitedReason::citing(text, Some("§5.2")))
+            Fact::Node(Event::Leader { .. }) if were_all_rules_on(self.view, event) => {
+                Some(CitedReason::citing(main.follow_up.clone()?, Some("§5.2")))
             }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
-                match DiskWrite::of(event, self.run, Wording::ONE) {
-                    Some(DiskWrite { delays_reply: true, due, .. }) => {
-                        Some(CitedReason::plain(format!(
-                            "and cannot reply before that write finishes, which is due at tick {due}"
-                        )))
-                    }
-                    _ => Some(self.cited_reason()),
-                }
+                Some(main.follow_up.clone().map_or_else(|| self.cited_reason(), CitedReason::plain))
             }
             // The user already knows who pressed the key.
-            Fact::Node(Event::Campaign { why: CampaignCause::Asked, .. })
-                if USERS.contains(&self.view.simulation.actor(event)) =>
-            {
-                None
-            }
+            Fact::Node(
+                Event::Campaign { why: CampaignCause::Asked, .. }
+                | Event::Precampaign { why: CampaignCause::Asked, .. },
+            ) if self.view.simulation.is_caused_by_user(event) => None,
             _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
@@ -133,6 +118,19 @@ impl<'a> StepWords<'a> {
                     Some(CitedReason { text, form: ReasonForm::Own, ..reason })
                 }
             },
+        }
+    }
+
+    /// The line below the first sentence of a caption, which mentions a loss only if that is its subject.
+    pub(crate) fn caption_reason(&self) -> Option<String> {
+        let reason = || self.second_line().map(|it| it.full_text());
+        match self.first.fact {
+            Fact::Lost { .. } | Fact::Partitioned { .. } | Fact::Healed { .. } => None,
+            // The audience does not see the key that was pressed.
+            Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }) => {
+                reason().or_else(|| self.main_clause()?.follow_up.clone())
+            }
+            _ => reason(),
         }
     }
 
@@ -151,11 +149,10 @@ impl<'a> StepWords<'a> {
         if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
             return CitedReason::plain(deletion.reason());
         }
-        if !deletion.was_never_committed() {
-            return self.cited_reason();
+        match clause.follow_up.clone().filter(|_| deletion.was_never_committed()) {
+            Some(text) => CitedReason::citing(text, explanation.section()),
+            None => self.cited_reason(),
         }
-        let text = format!("{}, and was never committed", explanation.because);
-        CitedReason::citing(text, explanation.section())
     }
 
     /// The clause that the reason is about.
@@ -198,11 +195,8 @@ impl<'a> StepWords<'a> {
         if let Fact::Answered { outcome: Outcome::Unknown(why), .. } = first.fact
             && row.events > 1
         {
-            let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
             let requests = request_names(view, &events_of(view, row));
-            return CitedReason::plain(format!(
-                "because it {verb} before it could answer {requests}, so the clients do not know what became of them"
-            ));
+            return CitedReason::plain(format!("because {}", unanswered_reason(why, &requests)));
         }
         let Some(main) = self.main_clause() else { return CitedReason::default() };
         if !self.has_common_reason(main) {

@@ -1,0 +1,103 @@
+//! Records the key events of each step, and groups them into rounds.
+
+use super::rule::Rule;
+use super::{KeyEvent, Kind};
+use crate::raft::ids::Tick;
+use crate::raft::transport::MessageNumber;
+use crate::session::feed::branches::Branches;
+use crate::sim::cluster::Step;
+use crate::sim::cluster::action::{MessageAction, NodeAction};
+use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
+use crate::sim::history::{History, Moment};
+use crate::sim::play::Run;
+
+/// The delivery of the messages that were in flight at some moment, or one action of the user.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Round {
+    /// The step count after its first step that matters.
+    start: u64,
+    /// The newest message that had been sent before that step.
+    last_message: MessageNumber,
+    span: Span,
+}
+
+/// A stretch of the run that no round reaches beyond.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Span {
+    Tick(Tick),
+    /// The statement that began at this step count.
+    Statement(u64),
+    /// Deliveries to server processes, each of which is recorded as a statement.
+    Deliveries(Tick),
+}
+
+/// A step that has just run, at the end of the current path or on a copy that continues it.
+pub(in crate::session) struct FinishedStep<'a> {
+    pub(in crate::session) history: &'a History,
+    /// The moment after the step.
+    pub(in crate::session) moment: Moment,
+    pub(in crate::session) run: &'a Run,
+    pub(in crate::session) events: &'a [ClusterEvent],
+}
+
+impl FinishedStep<'_> {
+    /// Appends the step's key events to those of its path.
+    pub(in crate::session) fn record(&self, key_events: &mut Branches<KeyEvent>) {
+        let violations = self.run.checker().violations();
+        let mut round = None;
+        for event in self.events {
+            let is_alarm = violations.iter().any(|violation| violation.event == event.id);
+            let kind = Rule { run: self.run, earlier: key_events }.kind_of(event);
+            let Some(kind) = kind.or(is_alarm.then_some(Kind::Other)) else { continue };
+            let round = *round.get_or_insert_with(|| self.round_after(key_events));
+            let Moment { branch, steps } = self.moment;
+            key_events
+                .push(branch, KeyEvent { event: event.clone(), kind, is_alarm, steps, round });
+        }
+    }
+
+    /// The round of the previous key event if this step continues it, and otherwise a new one.
+    fn round_after(&self, key_events: &Branches<KeyEvent>) -> Round {
+        let span = self.span();
+        if let Some(&KeyEvent { round, steps, .. }) = key_events.newest_first().next()
+            && round.span == span
+            && self.events.iter().all(|it| !matches!(it.cause, Cause::Message(number) if number > round.last_message))
+            && !(matches!(span, Span::Tick(_)) && self.has_user_acted_since(steps))
+            // An alarm stops the run at its own step.
+            && !key_events.newest_first().take_while(|it| it.steps == steps).any(|it| it.is_alarm)
+        {
+            return round;
+        }
+        let before_first_sent = self.events.iter().find_map(|event| match event.fact {
+            Fact::Sent { number, .. } => Some(MessageNumber(number.0 - 1)),
+            _ => None,
+        });
+        let last_message = before_first_sent.unwrap_or(self.run.view().network().last_number());
+        Round { start: self.moment.steps, last_message, span }
+    }
+
+    fn span(&self) -> Span {
+        let cluster = self.run.view();
+        match self.run.last_step() {
+            Some((Step::Part, _)) => Span::Tick(cluster.now()),
+            Some((Step::Message(_, MessageAction::Deliver), _)) if cluster.is_replay() => {
+                Span::Deliveries(cluster.now())
+            }
+            // Saving merges these statements, so each step is its own round.
+            Some((Step::Node(_, NodeAction::Tick(_)), _)) => Span::Statement(self.moment.steps - 1),
+            _ => Span::Statement(
+                self.history.tree().before(self.moment).map_or(0, |record| record.start),
+            ),
+        }
+    }
+
+    fn has_user_acted_since(&self, steps: u64) -> bool {
+        let here = self.history.here();
+        steps < here.steps
+            && self
+                .history
+                .tree()
+                .path(here.branch, steps, here.steps)
+                .any(|record| !record.asked.passes_time())
+    }
+}
