@@ -13,7 +13,7 @@ use granary::cluster::event::{Loss, Setting};
 use granary::cluster::{Cluster, ClusterEvent, EventBuffer, Fact, NodeView};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
-use granary::ids::NodeId;
+use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::node::event::CommitCause;
 use granary::node::{Event, Role, RuleName, Tally};
@@ -45,7 +45,9 @@ pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Judge
     }
     happened.extend(run_action(&mut copy, &Action::Tick(after)));
     let is_it = |event: &ClusterEvent| {
-        event.tick.0 == view.now().0 + after && is_worded_as(event, sentence, run)
+        event.tick.0 == view.now().0 + after
+            && (is_worded_as(event, sentence, run)
+                || reports_removal(event, sentence, run, &happened, &copy) == Some(true))
     };
     demand!(happened.iter().any(is_it), "it does not happen");
     Ok(Judged)
@@ -66,12 +68,55 @@ fn is_worded_as(event: &ClusterEvent, sentence: &str, run: &Run) -> bool {
                     .contains(&content.replace('"', ""))
             })
         }
-        Fact::Node(granary::node::Event::Taken { from, .. }) => {
+        Fact::Asked { .. } => {
+            event.node.is_some_and(|node| sentence == format!("{node} {}", explain(event).brief))
+        }
+        Fact::Node(Event::Taken { from, .. }) => {
             format!("{} from {from}", sentence.replace(&format!("{from}'s "), "")) == plain
         }
         _ => false,
     };
     is_named || plain == sentence
+}
+
+/// Whether a sentence such as `s2 deletes b=2 (#2, term 1)` or `s4 crashes and loses #1-3` has the indexes and the term of the
+/// entries that an event removed. `happened` has led from `run` to `after`.
+fn reports_removal(
+    event: &ClusterEvent,
+    sentence: &str,
+    run: &Run,
+    happened: &[ClusterEvent],
+    after: &Cluster,
+) -> Option<bool> {
+    let server = event.node?;
+    let (start, entries) =
+        sentence.split_once(" deletes ").or_else(|| sentence.split_once(" and loses "))?;
+    let numbers_after = |sign: &str| -> Vec<u64> {
+        let word =
+            entries.split_once(sign).and_then(|(_, rest)| rest.split([' ', ',', ')']).next());
+        word.unwrap_or_default().split('-').filter_map(|it| it.parse().ok()).collect()
+    };
+    let (indexes, term) = (numbers_after("#"), numbers_after("term ").pop().map(Term));
+    let (first, end) = (Index(*indexes.first()?), Index(*indexes.last()?));
+    let log = after.view().node(server)?.log();
+    if let Fact::Node(Event::Truncated { from, last, mine, .. }) = event.fact {
+        // Without this rule, the later entries are put back.
+        let keeps_rest =
+            event.off == Some(RuleName::ConflictRemovesSuffix) && log.last_index() >= last;
+        let has_range = first == from && (end == last || (keeps_rest && end < last));
+        return Some(start == server.to_string() && has_range && term.is_none_or(|it| it == mine));
+    }
+    let appends_end = |it: &ClusterEvent| {
+        it.node == event.node
+            && matches!(it.fact, Fact::Node(Event::Taken { last, .. } | Event::Appended { last, .. }) if last == end)
+    };
+    let had_them =
+        run.view().node(server)?.log().last_index() == end || happened.iter().any(appends_end);
+    let are_gone = log.entry(first).is_none_or(|entry| term.is_some_and(|it| it != entry.term));
+    let plain = explain(event);
+    let is_event = start == plain.sentence()
+        || (start == server.to_string() && entries.ends_with(&plain.what));
+    Some(is_event && had_them && are_gone)
 }
 
 pub fn is_quiet(run: &Run, ticks: u64) -> Judgement {
