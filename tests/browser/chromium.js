@@ -57,6 +57,13 @@ async function drop(...files) {
   const data = { items: [], files, dragOperationsMask: 1 };
   for (const type of ['dragEnter', 'dragOver', 'drop']) await ask('Input.dispatchDragEvent', { type, x: 300, y: 200, data });
 }
+async function open(url) {
+  // A request that is sent while one page replaces another may never be answered.
+  const load = new Promise(loaded => { hasLoaded = loaded; });
+  const { loaderId } = await ask('Page.navigate', { url });
+  // A new fragment alone loads nothing.
+  if (loaderId) await load;
+}
 async function loadAgain() {
   // Nothing can be asked of a page that is about to go.
   const again = new Promise(loaded => { hasLoaded = loaded; });
@@ -84,5 +91,5 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
   await display(1);
   await beforeLoading(stopwatch);
-  await study({ open: url => ask('Page.navigate', { url }), loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask });
+  await study({ open, loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask });
 })();
