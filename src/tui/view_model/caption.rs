@@ -53,7 +53,7 @@ impl View<'_> {
             let mut sentence = words::capitalized(&step_words.what);
             if caption.is_empty() {
                 if event.tick < self.cluster.now() {
-                    sentence = format!("{sentence} (tick {})", event.tick);
+                    sentence.push_str(" (earlier)");
                 }
                 caption.push(SheetRow::Bold(sentence));
                 let reason =

@@ -76,3 +76,8 @@ fn the_store_keeps_its_heading_if_a_key_is_hidden() {
         submit s4 exam=friday; settle";
     after(5, line).keys("V").sees("store (+1");
 }
+
+#[test]
+fn a_caption_from_an_earlier_tick_says_so() {
+    after(3, "crash s2").keys("V").misses("(earlier)").keys("s").sees("s2 crashes (earlier)");
+}
