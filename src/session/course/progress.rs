@@ -40,6 +40,25 @@ const ADDED_TEXTS: &[(&str, usize, &[usize])] = &[
     ("figure-7", 13, &[12]),
     ("figure-8", 18, &[14]),
     ("reading", 12, &[8]),
+    ("replacing-a-server", 13, &[8]),
+];
+
+/// The questions whose right choice has swapped places with a wrong one. The file numbers the choices as releases up to
+/// 0.1.13 show them, so that all releases can share it. Each row has the lesson's short name, and three zero-based
+/// positions: of the question, of its right choice in the file, and of that choice in the current lesson.
+const SWAPPED_CHOICES: &[(&str, usize, usize, usize)] = &[
+    ("nobody-wins", 1, 1, 0),
+    ("a-leader-without-a-majority", 0, 1, 0),
+    ("figure-7", 0, 1, 3),
+    ("figure-8", 0, 2, 0),
+    ("late-messages", 1, 1, 0),
+    ("reading", 0, 1, 0),
+    ("asking-first", 0, 1, 0),
+    ("reading-without-the-log", 0, 1, 2),
+    ("replacing-a-server", 0, 1, 0),
+    ("replacing-a-server", 2, 1, 2),
+    ("snapshots", 1, 1, 0),
+    ("be-a-server", 0, 1, 0),
 ];
 
 /// Progress in all lessons and challenges.
@@ -170,6 +189,36 @@ impl LessonProgress {
         let guesses = questions(play).into_iter().map(|(index, _)| guess(index)).collect();
         Self { texts, guesses, task, as_server: None }
     }
+
+    /// Converts guesses at the questions of `copy` to the order of the choices in the current lesson. A saved session
+    /// has its own copy of the lesson, which may be from an earlier release.
+    #[cfg(feature = "tui")]
+    pub(crate) fn renumber_guesses(&mut self, lesson: &ShippedPlay, copy: &Play) {
+        let right_in_copy: Vec<_> = questions(copy).into_iter().map(|(_, right)| right).collect();
+        for &(name, question, saved, current) in SWAPPED_CHOICES {
+            if name == short_name(lesson) && right_in_copy.get(question) == Some(&saved) {
+                self.swap_choices(question, saved, current);
+            }
+        }
+    }
+
+    /// Converts the guesses from the file's numbering to the current lesson's, or back.
+    fn with_other_numbering(mut self, lesson: &ShippedPlay) -> Self {
+        for &(name, question, saved, current) in SWAPPED_CHOICES {
+            if name == short_name(lesson) {
+                self.swap_choices(question, saved, current);
+            }
+        }
+        self
+    }
+
+    fn swap_choices(&mut self, question: usize, first: usize, second: usize) {
+        match self.guesses.get_mut(question) {
+            Some(Some(guess)) if *guess == first => *guess = second,
+            Some(Some(guess)) if *guess == second => *guess = first,
+            _ => {}
+        }
+    }
 }
 
 fn course() -> impl Iterator<Item = &'static ShippedPlay> {
@@ -208,6 +257,7 @@ fn short_name(lesson: &ShippedPlay) -> &'static str {
 }
 
 fn format_line(lesson: &ShippedPlay, progress: &LessonProgress) -> String {
+    let progress = progress.clone().with_other_numbering(lesson);
     let mut line = format!("{} {}/{}", short_name(lesson), progress.texts.told, progress.texts.all);
     if let Some(last) = progress.guesses.iter().rposition(Option::is_some) {
         let guesses: Vec<_> = progress.guesses[..=last].iter().copied().map(format_guess).collect();
@@ -244,6 +294,7 @@ fn parse_line(line: &str) -> Option<(&'static ShippedPlay, LessonProgress)> {
             _ => return None,
         }
     }
+    let mut progress = progress.with_other_numbering(lesson);
     // A line that would be written back differently is kept as it is.
     if format_line(lesson, &progress) != line {
         return None;

@@ -1,5 +1,6 @@
 //! Lessons and challenges: questions, tasks, solutions and hand-ins.
 
+mod choices;
 mod detours;
 mod giveaways;
 mod hand_ins;

@@ -343,6 +343,7 @@ pub(crate) fn record_progress(app: &mut App) {
     };
     let guess_at = |question| app.simulation.quiz().guess_at(question);
     let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
+    progress.renumber_guesses(lesson, &open.play);
     let role_play_score = app.ui.played.as_ref().map(|played| played.role_play().score());
     progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
     app.ui.preferences.course.progress.note(lesson.name, progress.clone());
