@@ -338,6 +338,25 @@ fn course_progress_is_merged_with_that_of_other_tabs() {
 }
 
 #[test]
+fn practice_results_are_merged_with_those_of_other_tabs_and_survive_a_reload() {
+    let mut tab = Tab::open("practice-41");
+    tab.page.0.borrow_mut().course.0 = "practice 7 0000abcd 9/9 right=1 right=2\n".to_owned();
+    let question =
+        (0..9).find_map(|_| match tab.press(&[PGDN, "", ""]).window.app.simulation.page() {
+            Some(granary::session::Page::Question(index)) => {
+                tab.window.app.simulation.question(index).cloned()
+            }
+            _ => None,
+        });
+    let wrong = if question.expect("a question comes soon").right == 0 { "b" } else { "a" };
+    tab.press(&[wrong]).press(&[""; 20]).sees("You guessed");
+    let mut reloaded = tab.load_again("practice-41");
+    reloaded.sees("You guessed");
+    reloaded.press(&["L"]).sees("2 of 3 right");
+    tab.press(&["L"]).sees("2 of 3 right");
+}
+
+#[test]
 fn a_wrong_guess_is_asked_again_after_a_day() {
     let asked = |age| {
         let page = TestPage::default();

@@ -123,11 +123,11 @@ fn copy_guesses(new: &mut Simulation, old: &Simulation) {
     let mut candidates = new_indexes.as_slice();
     for &index in old.story.text_indexes() {
         let question = old.quiz().question(index);
-        if let Some(choice) = old.quiz().guess_at(index)
+        if let Some(guesses) = old.student.guesses().get(&index)
             && let Some(found) =
                 candidates.iter().position(|new_index| new.quiz().question(*new_index) == question)
         {
-            new.guess(candidates[found], choice);
+            new.set_guesses(candidates[found], *guesses);
             if old.page().is_some_and(|page| is_answer_to(old, page, index)) {
                 new.note_reply_as_read(candidates[found]);
             }

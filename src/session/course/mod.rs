@@ -14,5 +14,8 @@ mod pipelined;
 #[doc(hidden)]
 pub mod practice;
 pub mod progress;
+pub(crate) mod results;
 pub mod role_play;
+#[cfg(feature = "tui")]
+pub(crate) mod scoring;
 pub mod shipped;

@@ -7,11 +7,13 @@
 //!
 //! In the first lesson, the student read 8 of 19 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
 //! task in 4 actions. In the second, 5 of 7 role-play answers were right. Unknown lines are preserved for other
-//! versions of the program. Without saved progress, every lesson simply begins at its first text.
+//! versions of the program. Without saved progress, every lesson simply begins at its first text. The lines of
+//! practice problems come last, and the module `results` describes them.
 //!
 //! The window loads the progress at startup and updates it at each text; `tui::frontends::terminal::course` does the
 //! I/O.
 
+use super::results::ProblemResult;
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
 use crate::session::story::narration::Texts;
 use crate::sim::play::statement::{Instruction, Play};
@@ -61,10 +63,12 @@ const SWAPPED_CHOICES: &[(&str, usize, usize, usize)] = &[
     ("be-a-server", 0, 1, 0),
 ];
 
-/// Progress in all lessons and challenges.
+/// Progress in all lessons, challenges and practice problems.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CourseProgress {
     lines: Vec<ProgressLine>,
+    /// The problem that was worked on most recently comes last.
+    pub(crate) problems: Vec<ProblemResult>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -97,11 +101,17 @@ pub struct OldQuestion {
 
 impl CourseProgress {
     pub fn read(text: &str) -> Self {
-        let read_line = |line: &str| match parse_line(line) {
-            Some((lesson, progress)) => ProgressLine::Lesson(lesson, progress),
-            None => ProgressLine::Other(line.to_owned()),
-        };
-        Self { lines: text.lines().map(read_line).collect() }
+        let mut course = Self::default();
+        for line in text.lines() {
+            if let Some((lesson, progress)) = parse_line(line) {
+                course.lines.push(ProgressLine::Lesson(lesson, progress));
+            } else if let Some(result) = ProblemResult::parse(line) {
+                course.problems.push(result);
+            } else {
+                course.lines.push(ProgressLine::Other(line.to_owned()));
+            }
+        }
+        course
     }
 
     pub fn text(&self) -> String {
@@ -112,6 +122,9 @@ impl CourseProgress {
                 ProgressLine::Other(line) => text += line,
             }
             text.push('\n');
+        }
+        for result in &self.problems {
+            let _ = writeln!(text, "{result}");
         }
         text
     }

@@ -27,6 +27,7 @@ use super::repeating;
 use super::saving::{savable, saved_statement};
 use super::session_line::{FIRST_STATEMENT, Here, SavedMark, SessionLine};
 use crate::raft::text::visible;
+use crate::session::course::practice::is_problem;
 use crate::session::given_state;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
@@ -239,10 +240,12 @@ impl Journal {
             )));
         }
         let tree = simulation.history.tree();
-        // Logs that the user has typed or edited are worth keeping, even if nothing was done with them.
+        // Logs that the user has typed or edited are worth keeping, even if nothing was done with them. So is a
+        // practice problem, which may have been picked at random.
         let is_blank = tree.is_blank()
             && simulation.own_logs.is_none()
-            && !given_state::is_what_if(simulation);
+            && !given_state::is_what_if(simulation)
+            && !has_problem(simulation);
         // After a reload, write even an empty run, or the session file would keep the play's old version.
         let has_file = self.written.is_some() || self.file.is_some();
         if simulation.is_opening() || (!has_file && is_blank) {
@@ -346,6 +349,7 @@ impl SessionWriter {
         if simulation.attempt().is_some_and(|attempt| attempt.claims_impossible()) {
             self.write_line(SessionLine::Impossible);
         }
+        self.write_guesses(simulation);
         if let Some(mark) = self.saved_mark(history) {
             self.write_line(SessionLine::ReturnMark(mark));
         }
@@ -363,6 +367,21 @@ impl SessionWriter {
             }
         };
         self.write_line(SessionLine::Here(line));
+    }
+
+    /// Writes the guesses in a practice problem. Those in a lesson belong to the course's progress, where a resumed
+    /// session would replace newer ones.
+    fn write_guesses(&mut self, simulation: &Simulation) {
+        let student = &simulation.student;
+        if student.guesses().is_empty() || !has_problem(simulation) {
+            return;
+        }
+        for (question, guesses) in student.guesses() {
+            self.write_line(SessionLine::Guess(*question, *guesses));
+        }
+        if let Some(answer) = student.reply_read() {
+            self.write_line(SessionLine::ReplyRead(answer));
+        }
     }
 
     /// `None` if there is no mark, or if it is within an instruction in progress, whose steps have no numbers yet.
@@ -482,6 +501,10 @@ impl SessionWriter {
             self.write_statement(Instruction::act(Action::Tick(ticks)));
         }
     }
+}
+
+fn has_problem(simulation: &Simulation) -> bool {
+    simulation.play().is_some_and(|(open, _)| is_problem(&open.play))
 }
 
 /// The start of a session: the open play and the setup.

@@ -155,6 +155,10 @@ impl SessionReplay {
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),
             SessionLine::Impossible => self.claims_impossible = true,
+            SessionLine::Guess(question, guesses) => {
+                simulation.set_guesses(question, guesses);
+            }
+            SessionLine::ReplyRead(answer) => simulation.student.mark_reply_read(answer),
             SessionLine::ReturnMark(mark) => self.return_mark = Some(mark),
             SessionLine::Here(here) => self.saved_at = Some(here),
             SessionLine::BackTo(step) => {

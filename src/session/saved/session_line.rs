@@ -3,6 +3,7 @@
 //! Most lines are statements of the play language. All other data is stored in comments with a special prefix.
 
 use crate::raft::text::visible;
+use crate::session::course::lesson::Guesses;
 use crate::sim::play::print::quoted;
 use std::fmt;
 use std::str::FromStr;
@@ -43,6 +44,10 @@ pub(super) enum SessionLine<'a> {
     NarratedEnd(u64),
     /// The student says that the current task cannot be done.
     Impossible,
+    /// The guesses at the question with this statement index.
+    Guess(usize, Guesses),
+    /// The student has read the reply that precedes the answer with this statement index.
+    ReplyRead(usize),
     ReturnMark(SavedMark),
     Here(Here),
     /// The window's focus.
@@ -103,6 +108,11 @@ impl fmt::Display for SessionLine<'_> {
             Self::StartedOver(step) => write!(f, "{DATA_PREFIX}left {step}"),
             Self::NarratedEnd(step) => write!(f, "{DATA_PREFIX}retold {step}"),
             Self::Impossible => write!(f, "{DATA_PREFIX}impossible"),
+            Self::Guess(question, Guesses { first, last }) => {
+                let first = first.map_or("-".to_owned(), |choice| choice.to_string());
+                write!(f, "{DATA_PREFIX}guess {question} {first} {last}")
+            }
+            Self::ReplyRead(answer) => write!(f, "{DATA_PREFIX}reply-read {answer}"),
             Self::ReturnMark(SavedMark { step, end_step, play_position }) => {
                 write!(f, "{DATA_PREFIX}return {step} {end_step} {play_position}")
             }
@@ -148,6 +158,11 @@ impl<'a> SessionLine<'a> {
             "left" => Self::StartedOver(number(words.next())?),
             "retold" => Self::NarratedEnd(number(words.next())?),
             "impossible" => Self::Impossible,
+            "guess" => Self::Guess(
+                number(words.next())?,
+                Guesses { first: number(words.next()), last: number(words.next())? },
+            ),
+            "reply-read" => Self::ReplyRead(number(words.next())?),
             "return" => Self::ReturnMark(SavedMark {
                 step: number(words.next())?,
                 end_step: number(words.next())?,

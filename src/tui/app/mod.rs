@@ -59,6 +59,7 @@ impl App {
             has_just_left_run: false,
             completions_are_stale: false,
             unsaved_progress: None,
+            unsaved_results: Vec::new(),
             now: 0,
             last_key: None,
             stepping_arrow: None,

@@ -3,6 +3,7 @@
 use super::Ui;
 use super::layout::Layout;
 use crate::raft::transport::MessageNumber;
+use crate::session::course::results::ProblemResult;
 use crate::session::{LessonProgress, Simulation, given_state};
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Analysis;
@@ -30,6 +31,8 @@ pub struct App {
     pub(crate) completions_are_stale: bool,
     /// A lesson's name and progress, until they are saved.
     pub unsaved_progress: Option<(&'static str, LessonProgress)>,
+    /// Results in practice problems, oldest first, until they are saved.
+    pub(crate) unsaved_results: Vec<ProblemResult>,
     /// The window's clock, in microseconds. The event loop advances it.
     pub now: u64,
     /// The last key, and when it was pressed.

@@ -18,6 +18,7 @@ use super::status::{StatusDetails, StatusLine};
 use super::{AlarmDetails, DiagramChoice, LogSpace, Medium, Pane, PendingHandIn, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
+use crate::session::course::results::ProblemResult;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -180,6 +181,8 @@ pub struct Ui {
     /// cannot name a new overlay.
     overlay: Option<Pane>,
     pub(crate) help: HelpState,
+    /// The practice problem that the open lesson list offers to continue.
+    pub(crate) unfinished_problem: Option<ProblemResult>,
     pub prompt: Option<Prompt>,
     pub follows_leader: bool,
     /// The logs and the feed scroll to their newest entries.
@@ -237,6 +240,7 @@ impl Default for Ui {
             alarm: None,
             alarm_details: AlarmDetails::default(),
             opened: OpenOverlay::default(),
+            unfinished_problem: None,
             overlay: None,
             help: HelpState::default(),
             prompt: None,
@@ -290,6 +294,7 @@ impl Ui {
     /// Closes the overlay that a key has opened, and forgets its state.
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
+        self.unfinished_problem = None;
         self.overlay = None;
         self.help.reset();
     }

@@ -8,6 +8,7 @@ mod list;
 mod playthrough;
 mod practice;
 mod questions;
+mod results;
 mod solutions;
 mod task_conditions;
 mod tasks;

@@ -116,7 +116,11 @@ fn the_last_page_has_the_score() {
         window.keys(&ANSWER_LETTERS[guess].to_lowercase().to_string());
     }
     window.press_until("PgDn", |it| it.is_at_end_of_play());
-    assert_reads(&mut window, "You answered 4 of the 5 questions correctly.");
+    let count = questions(play).len();
+    assert_reads(
+        &mut window,
+        &format!("You answered {} of the {count} questions correctly.", count - 1),
+    );
     assert_reads(&mut window, "You got question 4 wrong.");
 }
 
@@ -124,7 +128,7 @@ fn the_last_page_has_the_score() {
 fn a_question_shows_neither_an_earlier_reply_nor_a_past_moment() {
     for (_, play) in &problems()[..30] {
         let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
-        for _ in 0..5 {
+        for _ in questions(play) {
             window.press_until("PgDn", |it| it.is_at_question());
             window.misses("append: reply").misses("IN PAST").keys("PgDn");
         }
@@ -165,24 +169,31 @@ fn the_reply_to_a_wrong_guess_about_votes_marks_no_log_check() {
     }
 }
 
-/// A resumed session does not know the earlier guesses, so a missing guess need not be a skipped question.
 #[test]
-fn the_last_page_judges_only_the_guesses_that_it_knows() {
+fn the_last_page_has_a_score_if_questions_were_skipped() {
     let (_, play) = &problems()[11];
+    let count = questions(play).len();
     let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
     window.press_until("PgDn", |it| it.is_at_end_of_play());
-    window.misses("You answered").misses("You got");
+    window.sees(&format!("Your score is 0 of {count}.")).misses("You answered").misses("You got");
 
     let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
     window.keys("PgDn").keys(&ANSWER_LETTERS[questions(play)[0].right].to_lowercase().to_string());
     window.press_until("PgDn", |it| it.is_at_end_of_play());
-    window.sees("You got question 1 right.").misses("You answered");
+    window.sees(&format!("Your score is 1 of {count}.")).misses("You answered");
 }
 
 /// A preset entry has a command such as `k7=t4`, which no page explains.
 #[test]
 fn an_append_in_flight_shows_no_placeholder_command() {
-    let mut window = TestWindow::of(3);
-    window.line("practice 418").press_until("PgDn", |it| it.shown().contains("one entry whose"));
-    window.misses("k7=t4");
+    for (_, play) in &problems()[..30] {
+        let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
+        for _ in questions(play) {
+            window.press_until("PgDn", |it| it.is_at_question());
+            for digit in 0..=9 {
+                window.misses(&format!("{digit}=t"));
+            }
+            window.keys("PgDn");
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! Carries out a student's commands in a lesson: guess, ask for a hint, call a task impossible, return to a question.
 
+use super::Guesses;
 use super::questions::Quiz;
 use super::tasks::{Attempt, ClaimVerdict, count_actions};
 use crate::session::{Page, SearchResult, Simulation};
@@ -21,20 +22,28 @@ impl Simulation {
 
     /// Records a guess at a question. `choice` is zero-based. Returns `false` if the question has no such choice.
     pub fn guess(&mut self, question: usize, choice: usize) -> bool {
-        let is_valid =
-            self.quiz().question(question).is_some_and(|question| choice < question.choices.len());
+        let first = match self.student.guesses.get(&question) {
+            Some(earlier) => earlier.first,
+            None if self.quiz().was_answer_shown(question) => None,
+            None => Some(choice),
+        };
+        self.set_guesses(question, Guesses { first, last: choice })
+    }
+
+    /// Replaces the guesses at a question. Returns `false` if the question has no such choices.
+    pub(in crate::session) fn set_guesses(&mut self, question: usize, guesses: Guesses) -> bool {
+        let count = self.quiz().question(question).map_or(0, |question| question.choices.len());
+        let is_valid = guesses.last < count && guesses.first.is_none_or(|first| first < count);
         if is_valid {
-            self.student.guesses.insert(question, choice);
+            self.student.guesses.insert(question, guesses);
         }
         is_valid
     }
 
     /// Restores saved guesses. `guesses` has one item per question, in order; questions not yet reached are ignored.
     pub fn restore_guesses(&mut self, guesses: &[Option<usize>]) {
-        let mut questions = self.story.text_indexes().to_vec();
-        questions.retain(|index| {
-            *index < self.story.position() && self.quiz().question(*index).is_some()
-        });
+        let mut questions: Vec<_> = self.quiz().questions().map(|(index, _)| index).collect();
+        questions.retain(|index| *index < self.story.position());
         for (question, guess) in questions.into_iter().zip(guesses) {
             if let Some(choice) = guess {
                 self.guess(question, *choice);

@@ -20,8 +20,8 @@ pub use crate::session::old_names::course_lesson::*;
 /// A student's guesses, hints and claims in the open play.
 #[derive(Clone, Debug, Default)]
 pub struct Student {
-    /// The last guess at each question, by the question's index.
-    guesses: BTreeMap<usize, usize>,
+    /// The guesses at each question, by the question's index.
+    guesses: BTreeMap<usize, Guesses>,
     /// The index of an `answer` statement. The student has read the reply to their wrong guess, which precedes it.
     reply_read: Option<usize>,
     /// How many hints are shown for each goal, by its index.
@@ -35,7 +35,24 @@ pub struct Student {
     claim: Option<(usize, ClaimVerdict)>,
 }
 
+/// A student's zero-based choices at one question.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::session) struct Guesses {
+    /// The guess that is scored. It is `None` if the student had already seen the answer.
+    pub(in crate::session) first: Option<usize>,
+    /// The guess that the pages reply to.
+    pub(in crate::session) last: usize,
+}
+
 impl Student {
+    pub(in crate::session) fn guesses(&self) -> &BTreeMap<usize, Guesses> {
+        &self.guesses
+    }
+
+    pub(in crate::session) fn reply_read(&self) -> Option<usize> {
+        self.reply_read
+    }
+
     pub(in crate::session) fn mark_reply_read(&mut self, answer: usize) {
         self.reply_read = Some(answer);
     }

@@ -3,9 +3,12 @@
 //! A *text* is a statement that shows prose, such as `note`, `ask` or `answer`. All indexes are statement indexes.
 
 use super::Student;
+#[cfg(feature = "tui")]
+use crate::session::course::results::FirstTry;
 use crate::session::story::narrator::Narrator;
 use crate::session::{Feed, Page};
 use crate::sim::cluster::event::ClusterEvent;
+use crate::sim::history::Remark;
 use crate::sim::play::condition::Condition;
 use crate::sim::play::evaluate::holds;
 use crate::sim::play::statement::{Instruction, Question};
@@ -39,7 +42,7 @@ impl<'a> Quiz<'a> {
     }
 
     pub(crate) fn guess_at(self, question: usize) -> Option<usize> {
-        self.student.guesses.get(&question).copied()
+        self.student.guesses.get(&question).map(|guesses| guesses.last)
     }
 
     /// The question that the text at this index answers, and the student's guess.
@@ -118,18 +121,44 @@ impl<'a> Quiz<'a> {
 
     /// Whether the open play asks questions, as lessons do. Challenges and exercises only set tasks.
     pub(crate) fn has_questions(self) -> bool {
-        self.narrator.story.text_indexes().iter().any(|index| self.question(*index).is_some())
+        self.questions().next().is_some()
     }
 
-    /// For each question of the open play, whether the student's guess was right. It is `None` if the question was
-    /// skipped, or answered before the session was resumed.
-    #[cfg(feature = "tui")]
-    pub(crate) fn results(self) -> Vec<Option<bool>> {
-        let result = |index: &usize| {
-            let question = self.question(*index)?;
-            Some(self.guess_at(*index).map(|guess| guess == question.right))
+    /// The questions of the open play, with their indexes.
+    pub(crate) fn questions(self) -> impl Iterator<Item = (usize, &'a Arc<Question>)> {
+        let texts = self.narrator.story.text_indexes().iter();
+        texts.filter_map(move |index| Some((*index, self.question(*index)?)))
+    }
+
+    /// Whether the play has ever reached this question's answer, on any branch.
+    pub(super) fn was_answer_shown(self, question: usize) -> bool {
+        let mut later_indexes = question..self.narrator.story.statements().len();
+        let Some(answer) = later_indexes.find(|it| self.question_index(*it) == Some(question))
+        else {
+            return false;
         };
-        self.narrator.story.text_indexes().iter().filter_map(result).collect()
+        let mut remarks = self.narrator.history.remarks().iter();
+        remarks.any(|(_, remark)| matches!(remark, Remark::Played(position) if *position > answer))
+    }
+
+    /// The student's first try at each question of the open play.
+    #[cfg(feature = "tui")]
+    pub(crate) fn first_tries(self) -> Vec<FirstTry> {
+        let tries = self.questions().map(|(index, question)| {
+            match self.student.guesses.get(&index).and_then(|guesses| guesses.first) {
+                Some(choice) if choice == question.right => FirstTry::Right(choice),
+                Some(choice) => FirstTry::Wrong(choice),
+                None if self.was_answer_shown(index) => FirstTry::Skipped,
+                None => FirstTry::Pending,
+            }
+        });
+        tries.collect()
+    }
+
+    /// Whether the student's last guess at some question differs from the first try.
+    #[cfg(feature = "tui")]
+    pub(crate) fn has_changed_guess(self) -> bool {
+        self.student.guesses.values().any(|guesses| guesses.first != Some(guesses.last))
     }
 
     /// Whether at most one question or task has been reached so far.

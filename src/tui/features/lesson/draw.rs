@@ -2,11 +2,9 @@
 //!
 //! A text is identified by its `position`: the index of its statement in the play.
 
-use super::task_rows;
+use super::{score, task_rows};
 use crate::raft::node::event::words::Wording;
-use crate::raft::text::join_with;
 use crate::session::course::lesson::last_sentence;
-use crate::session::course::practice;
 use crate::session::simulation::OpenPlay;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
@@ -231,33 +229,10 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     if shows_all_replies {
         rows.extend(reply_rows(simulation, position, guess));
     }
-    if let Some(score) = practice_score(simulation).filter(|_| !view.ui.presents) {
+    if let Some(score) = score::text(simulation).filter(|_| !view.ui.presents) {
         rows.extend([SheetRow::blank(), SheetRow::Text(score)]);
     }
     rows
-}
-
-/// The student's score, on the last page of a practice problem. It has a total only if every guess is known.
-fn practice_score(simulation: &Simulation) -> Option<String> {
-    simulation.text_counts().filter(|texts| texts.told == texts.all)?;
-    simulation.play().filter(|(open, _)| practice::is_problem(&open.play))?;
-    let results = simulation.quiz().results();
-    let numbers = |is_right: bool| -> Vec<usize> {
-        (1..=results.len()).filter(|number| results[number - 1] == Some(is_right)).collect()
-    };
-    let list = |numbers: Vec<usize>, verdict: &str| match numbers[..] {
-        [] => None,
-        [number] => Some(format!("You got question {number} {verdict}.")),
-        _ => Some(format!("You got questions {} {verdict}.", join_with("and", numbers))),
-    };
-    let right = if results.contains(&None) {
-        list(numbers(true), "right")
-    } else {
-        let count = numbers(true).len();
-        Some(format!("You answered {count} of the {} questions correctly.", results.len()))
-    };
-    let sentences: Vec<_> = right.into_iter().chain(list(numbers(false), "wrong")).collect();
-    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// The latest event during the animation to a text. Routine events pass too quickly to read.

@@ -7,6 +7,7 @@ pub(crate) mod draw;
 pub(crate) mod hand_in;
 pub(crate) mod keys;
 pub(crate) mod questions;
+mod score;
 mod solution;
 mod task_rows;
 pub(crate) mod tasks;
@@ -66,6 +67,7 @@ pub(crate) fn sync_text(app: &mut App) {
     }
     questions::select_deciding_event(app);
     record_progress(app);
+    score::record(app);
     select_server_named_in_text(app);
 }
 

@@ -1,5 +1,6 @@
 //! Lesson list: the lessons, challenges, figures of the paper and other plays, each with its title and summary.
 
+use super::practice;
 use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::course::shipped::{challenge_number, lesson_number};
@@ -27,11 +28,6 @@ const REPAIR_TITLE: &str = "See a log repaired";
 const NEW_CLUSTER: &str = "A cluster of your own";
 const ABOUT_NEW_CLUSTER: &str =
     "Five servers, and nothing has happened yet. Enter opens it; u goes back to this run.";
-
-/// The entry for a generated problem.
-const PRACTICE_TITLE: &str = "Practice problems for an exam";
-const ABOUT_PRACTICE: &str = "Five exam questions about random logs. Enter opens a new problem each time. To \
-    choose one, type :practice 41 for problem 41.";
 
 enum ListLine<'a> {
     NewCluster,
@@ -69,14 +65,17 @@ fn sheet(view: &View<'_>) -> Sheet {
     let rows = lines.iter().map(|line| match line {
         ListLine::NewCluster => item_row(NEW_CLUSTER, String::new()),
         ListLine::Repair(_) => item_row(REPAIR_TITLE, String::new()),
-        ListLine::Practice => item_row(PRACTICE_TITLE, String::new()),
+        ListLine::Practice => {
+            let (title, results) = practice::title_and_results(view.ui);
+            item_row(title, results)
+        }
         ListLine::Heading(name) => SheetRow::Group((*name).to_owned()),
         ListLine::Review(_, text) => item_row(text, String::new()),
         ListLine::Play(listed) => item_row(&numbered_title(listed), progress_text(view, listed)),
     });
     let description = match lines.get(view.ui.pane_scroll(Pane::Lessons).cursor) {
         Some(ListLine::NewCluster) => ABOUT_NEW_CLUSTER.to_owned(),
-        Some(ListLine::Practice) => ABOUT_PRACTICE.to_owned(),
+        Some(ListLine::Practice) => practice::description(view.ui),
         Some(ListLine::Play(listed) | ListLine::Repair(listed)) => listed.about.clone(),
         Some(ListLine::Review(question, text)) => {
             let lesson = title_of(question.lesson.name).unwrap_or_default();
@@ -100,7 +99,7 @@ fn searchable_texts(ui: &Ui) -> Vec<String> {
     let searchable_text = |line: ListLine<'_>| match line {
         ListLine::NewCluster => format!("{NEW_CLUSTER} {ABOUT_NEW_CLUSTER} free play"),
         ListLine::Repair(_) => REPAIR_TITLE.to_owned(),
-        ListLine::Practice => format!("{PRACTICE_TITLE}\n{ABOUT_PRACTICE}"),
+        ListLine::Practice => practice::searchable_text(),
         // A heading has no action, so it never matches.
         ListLine::Heading(_) => String::new(),
         ListLine::Review(_, text) => text.to_owned(),

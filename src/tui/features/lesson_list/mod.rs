@@ -2,9 +2,9 @@
 
 pub(crate) mod draw;
 pub(crate) mod keys;
+mod practice;
 
 use crate::session::course::figures;
-use crate::session::course::practice::PRACTICE;
 use crate::session::course::progress::OldQuestion;
 use crate::session::{CHALLENGES, LessonProgress, ShippedPlay, Texts};
 use crate::sim::play::pointing::without_pointing;
@@ -31,6 +31,7 @@ pub(crate) fn open(app: &mut App) {
         }
     }
     app.ui.open_pane(Pane::Lessons);
+    app.ui.unfinished_problem = app.ui.preferences.course.progress.unfinished_problem().cloned();
     let open_play = app.simulation.play().and_then(|(play, _)| play.shipped);
     app.ui.pane_scroll_mut(Pane::Lessons).cursor = line_of(open_play, &app.ui);
 }
@@ -92,7 +93,7 @@ pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
 /// Opens the selection: a play where it was left, or a review question at its moment.
 pub(crate) fn open_selected(app: &mut App) -> KeyResult {
     if is_on_practice(&app.ui) {
-        app.open_play(PRACTICE);
+        practice::open(app);
         return Ok(());
     }
     match chosen(&app.ui).ok_or(ON_HEADING)? {

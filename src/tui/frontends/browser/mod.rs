@@ -249,6 +249,14 @@ impl<P: WebPage> Device for Browser<P> {
             Some(FileChange::Tail { from, text }) => self.page.keep_run(from, &text),
             None => {}
         }
+        if !app.unsaved_results.is_empty() {
+            let saved = update_course(&mut self.page, |course| {
+                for result in app.unsaved_results.drain(..) {
+                    course.record_result(&result);
+                }
+            });
+            app.ui.preferences.course.progress.problems = saved.problems;
+        }
         let view = app.view();
         self.screen.announce(screen_reader_text(&view), &mut self.page);
         let capture = KeyCapture { is_typing: view.is_typing(), chords: keymap::chords(&view) };
@@ -291,10 +299,18 @@ impl<P: WebPage> Device for Browser<P> {
     }
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
-        // Another tab may have written in the meantime.
-        let (stored, _age) = self.page.course();
-        let mut course = CourseProgress::read(&stored);
-        course.note(lesson, progress);
-        self.page.keep_course(&course.text());
+        update_course(&mut self.page, |course| course.note(lesson, progress));
     }
+}
+
+/// Changes the stored progress, and returns it. Keeps what another tab has written in the meantime.
+fn update_course(
+    page: &mut impl WebPage,
+    change: impl FnOnce(&mut CourseProgress),
+) -> CourseProgress {
+    let (stored, _age) = page.course();
+    let mut course = CourseProgress::read(&stored);
+    change(&mut course);
+    page.keep_course(&course.text());
+    course
 }

@@ -9,8 +9,9 @@ use super::session_files::RunFiles;
 use super::signals::Termination;
 use super::watching::{Change, Watcher};
 use super::{clipboard, environment, files};
+use crate::session::course::results::ProblemResult;
 use crate::session::reloading::{self, PlayFile, Version};
-use crate::session::{LessonProgress, Simulation};
+use crate::session::{CourseProgress, LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::features::help;
@@ -40,6 +41,8 @@ struct Terminal<'a> {
     progress_failure: Option<String>,
     /// The progress that could not be saved, by lesson. It is retried with the next change.
     unsaved_progress: Vec<(String, LessonProgress)>,
+    /// The practice results that could not be saved. They are retried too.
+    unsaved_results: Vec<ProblemResult>,
 }
 
 /// The files that a window works with.
@@ -77,6 +80,7 @@ pub fn run(
         last_written: None,
         progress_failure: None,
         unsaved_progress: Vec::new(),
+        unsaved_results: Vec::new(),
     };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
@@ -88,6 +92,7 @@ pub fn run(
     };
     if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
+        window.device.save_results(&mut window.app);
     }
     for run in open_runs(&window.app) {
         window.device.files.run_files.make_newest(run);
@@ -181,6 +186,37 @@ fn check_watched_file(window: &mut Window<Terminal<'_>>) {
     }
 }
 
+impl Terminal<'_> {
+    /// Saves the app's new practice results, and gives it those that other windows have saved.
+    fn save_results(&mut self, app: &mut App) {
+        if app.unsaved_results.is_empty() {
+            return;
+        }
+        self.unsaved_results.append(&mut app.unsaved_results);
+        if let Some(saved) = self.save_progress() {
+            app.ui.preferences.course.progress.problems = saved.problems;
+        }
+    }
+
+    /// Returns the contents of the course file, or `None` if it could not be saved.
+    fn save_progress(&mut self) -> Option<CourseProgress> {
+        let saved = self.files.course.update(|course| {
+            for (lesson, progress) in &self.unsaved_progress {
+                course.note(lesson, progress.clone());
+            }
+            for result in &self.unsaved_results {
+                course.record_result(result);
+            }
+        });
+        self.progress_failure = saved.as_ref().err().cloned();
+        if saved.is_ok() {
+            self.unsaved_progress.clear();
+            self.unsaved_results.clear();
+        }
+        saved.ok()
+    }
+}
+
 impl Device for Terminal<'_> {
     type Ending = Termination;
 
@@ -213,7 +249,9 @@ impl Device for Terminal<'_> {
         self.files.run_files.close_all_but(&open_runs(app));
         let selected_row = |frame: &Buffer| panes::selected_row(&app.view(), &app.layout, frame);
         self.screen.put_cursor(app.caret(), selected_row, &app.ui.preferences.theme);
-        self.screen.show(|| self.files.run_files.write(&mut app.simulation))
+        self.screen.show(|| self.files.run_files.write(&mut app.simulation))?;
+        self.save_results(app);
+        Ok(())
     }
 
     fn forget(&mut self) {
@@ -254,10 +292,7 @@ impl Device for Terminal<'_> {
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
         self.unsaved_progress.push((lesson.to_owned(), progress));
-        self.progress_failure = self.files.course.save(&self.unsaved_progress).err();
-        if self.progress_failure.is_none() {
-            self.unsaved_progress.clear();
-        }
+        self.save_progress();
     }
 }
 

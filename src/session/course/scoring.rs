@@ -1,0 +1,130 @@
+//! Collects and adds up a student's [`super::results`] in practice problems, and continues an unfinished problem.
+
+use super::practice::{Problem, is_problem};
+use super::progress::CourseProgress;
+use super::results::{FirstTry, ProblemResult};
+use crate::session::Simulation;
+use crate::sim::play::Play;
+use crate::sim::play::print::statement_text;
+
+/// A kind of question, and the lessons that explain it.
+pub(crate) struct Topic {
+    pub(crate) name: &'static str,
+    pub(crate) lessons: &'static [&'static str],
+}
+
+/// The kinds of question, in the order in which a problem asks them. Saved results rely on this order, so a new kind
+/// must come last.
+const TOPICS: &[Topic] = &[
+    Topic { name: "votes", lessons: &["lessons/who-may-win"] },
+    Topic { name: "one AppendEntries", lessons: &["lessons/log-conflict-repair"] },
+    Topic { name: "log repair", lessons: &["lessons/figure-7"] },
+    Topic { name: "commitIndex", lessons: &["lessons/when-is-a-write-done", "lessons/figure-8"] },
+    Topic { name: "whether an entry is safe", lessons: &["lessons/figure-8"] },
+    Topic { name: "which logs can occur", lessons: &["lessons/log-conflict-repair"] },
+];
+
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Score {
+    pub(crate) right: usize,
+    pub(crate) wrong: usize,
+}
+
+impl Score {
+    pub(crate) fn of<'a>(tries: impl IntoIterator<Item = &'a FirstTry>) -> Self {
+        let mut score = Self::default();
+        for first_try in tries {
+            match first_try {
+                FirstTry::Right(_) => score.right += 1,
+                FirstTry::Wrong(_) => score.wrong += 1,
+                FirstTry::Pending | FirstTry::Skipped => {}
+            }
+        }
+        score
+    }
+
+    pub(crate) fn answered(self) -> usize {
+        self.right + self.wrong
+    }
+}
+
+impl ProblemResult {
+    /// The result in the open problem, once it has begun. A problem that a teacher has given another title has none,
+    /// because its questions may have been rearranged too.
+    pub(crate) fn of(simulation: &Simulation) -> Option<Self> {
+        // A session's guesses are restored last, so until then its questions would seem to be skipped.
+        let (open, _) = simulation.play().filter(|_| !simulation.is_opening())?;
+        Some(Self {
+            problem: Problem::with_title(&open.name).filter(|_| is_problem(&open.play))?,
+            texts: simulation.text_counts().filter(|texts| texts.told > 0)?,
+            checksum: checksum(&open.play),
+            tries: simulation.quiz().first_tries(),
+        })
+    }
+
+    /// Opens the problem at the furthest text that was read, with the guesses so far.
+    pub(crate) fn resume(&self) -> Simulation {
+        let mut simulation = Simulation::open(self.problem.open());
+        let questions: Vec<_> = simulation.quiz().questions().map(|(index, _)| index).collect();
+        for (question, first_try) in questions.into_iter().zip(&self.tries) {
+            if let FirstTry::Right(choice) | FirstTry::Wrong(choice) = first_try {
+                simulation.guess(question, *choice);
+            }
+        }
+        simulation.skip_to_text(self.texts.told);
+        simulation
+    }
+
+    fn is_finished(&self) -> bool {
+        self.texts.told >= self.texts.all
+    }
+}
+
+impl CourseProgress {
+    /// Merges a result into the problem's record. A try that is already recorded stays as it is.
+    pub(crate) fn record_result(&mut self, result: &ProblemResult) {
+        let is_same =
+            |it: &ProblemResult| it.problem == result.problem && it.checksum == result.checksum;
+        let Some(index) = self.problems.iter().position(is_same) else {
+            self.problems.push(result.clone());
+            return;
+        };
+        // Looking at a finished problem again must not displace the unfinished one.
+        if self.problems[index].is_finished() {
+            return;
+        }
+        let mut saved = self.problems.remove(index);
+        saved.texts.told = saved.texts.told.max(result.texts.told);
+        for (saved_try, new_try) in saved.tries.iter_mut().zip(&result.tries) {
+            if *saved_try == FirstTry::Pending {
+                *saved_try = *new_try;
+            }
+        }
+        self.problems.push(saved);
+    }
+
+    /// The latest problem, if it is unfinished and this release has the same text for it. Finding that out means
+    /// generating the problem, which is too slow to do for every frame.
+    pub(crate) fn unfinished_problem(&self) -> Option<&ProblemResult> {
+        let latest = self.problems.last().filter(|latest| !latest.is_finished())?;
+        (checksum(&latest.problem.open().play) == latest.checksum).then_some(latest)
+    }
+
+    pub(crate) fn practice_score(&self) -> Score {
+        Score::of(self.problems.iter().flat_map(|result| &result.tries))
+    }
+
+    /// The kind of question with the most wrong answers. In a tie, it is the one that is asked first.
+    pub(crate) fn most_missed(&self) -> Option<(&'static Topic, Score)> {
+        let scores = TOPICS.iter().enumerate().map(|(index, topic)| {
+            (topic, Score::of(self.problems.iter().filter_map(|result| result.tries.get(index))))
+        });
+        scores.rev().filter(|(_, score)| score.wrong > 0).max_by_key(|(_, score)| score.wrong)
+    }
+}
+
+/// Leaves out the header, whose title names the release even if the problem is the same.
+fn checksum(play: &Play) -> u32 {
+    let statements: Vec<_> = play.statements.iter().map(statement_text).collect();
+    crc32fast::hash(statements.join("\n").as_bytes())
+}

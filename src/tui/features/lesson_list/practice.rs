@@ -1,0 +1,64 @@
+//! The list's row for practice problems: the student's results, what to revise, and the problem to continue.
+
+use crate::raft::text::join_with;
+use crate::session::Texts;
+use crate::session::course::practice::PRACTICE;
+use crate::session::course::shipped::lesson_number;
+use crate::tui::state::{App, Ui};
+
+const TITLE: &str = "Practice problems for an exam";
+/// This title says what the results count, and leaves room for them in the narrowest column.
+const SHORT_TITLE: &str = "Practice questions";
+const ABOUT: &str = "Six exam questions about random logs.";
+
+/// The row's title, and the results beside it.
+pub(super) fn title_and_results(ui: &Ui) -> (&'static str, String) {
+    let score = ui.preferences.course.progress.practice_score();
+    match score.answered() {
+        0 => (TITLE, String::new()),
+        answered => (SHORT_TITLE, format!("{} of {answered} right", score.right)),
+    }
+}
+
+pub(super) fn description(ui: &Ui) -> String {
+    let action = match &ui.unfinished_problem {
+        Some(result) => {
+            format!("Enter continues {}; type :practice for a new problem.", result.problem)
+        }
+        None => {
+            "Enter opens a new problem. To choose one, type :practice 41 for problem 41.".to_owned()
+        }
+    };
+    format!("{} {action}", advice(ui).as_deref().unwrap_or(ABOUT))
+}
+
+/// Leaves out the advice, so that a search for its topic finds the lesson instead.
+pub(super) fn searchable_text() -> String {
+    format!("{TITLE}\n{ABOUT}")
+}
+
+fn advice(ui: &Ui) -> Option<String> {
+    let (topic, score) = ui.preferences.course.progress.most_missed()?;
+    let numbers: Vec<_> = topic.lessons.iter().copied().filter_map(lesson_number).collect();
+    let lessons = if numbers.len() == 1 { "lesson" } else { "lessons" };
+    let missed = match score.answered() {
+        1 => "the question".to_owned(),
+        answered => format!("{} of {answered} questions", score.wrong),
+    };
+    Some(format!(
+        "Revise {lessons} {}: you missed {missed} about {}.",
+        join_with("and", numbers),
+        topic.name
+    ))
+}
+
+/// Continues the unfinished problem, or else opens a random one.
+pub(super) fn open(app: &mut App) {
+    let Some(result) = app.ui.unfinished_problem.take() else {
+        app.open_play(PRACTICE);
+        return;
+    };
+    app.switch_to(result.resume());
+    let Texts { told: texts_read, all: text_count } = result.texts;
+    app.ui.say_in_addition(&format!("resumed at {texts_read} of {text_count}; N and R go back"));
+}
