@@ -9,6 +9,7 @@ mod journal;
 mod life;
 mod pager;
 mod reload;
+mod results;
 mod saving;
 
 use crate::support::pty;

@@ -3,6 +3,7 @@
 use crate::cli::os;
 use crate::cli::output::{self, Output};
 use granary::session::Simulation;
+use granary::session::course::practice::is_problem;
 use granary::session::saved::saving::{
     has_task, line_in_play, open_at_end, replay_lines, shell_word,
 };
@@ -26,12 +27,16 @@ pub fn print(app: App, run_files: &mut RunFiles) {
             run_files.make_newest(&simulation);
         }
         simulation.stop();
+        // A practice problem returns to its starting logs before each question.
+        let is_at_start = simulation.history().is_at_start()
+            && position_in_problem(&simulation).is_none_or(|statements| statements == 0);
         // A user who reset the run and did nothing since wants the run from before the reset.
-        let was_reset = simulation.history().is_at_start() && simulation.undo().unwrap_or(false);
-        let is_untouched = simulation.history().is_at_start();
+        let was_reset = is_at_start && simulation.undo().unwrap_or(false);
+        let is_untouched = is_at_start && simulation.history().is_at_start();
         let is_needed = if is_current {
-            // Print nothing for an untouched first run: the user's original command reopens it.
-            !is_untouched || position > 0
+            // Print nothing for an untouched first run: the user's original command reopens it, unless it picked a
+            // problem at random.
+            !is_untouched || position > 0 || position_in_problem(&simulation).is_some()
         } else {
             // Skip an earlier play that the user only stepped through: the list of lessons reopens it.
             !is_untouched && (file.is_some() || line_in_play(&simulation).is_none())
@@ -91,7 +96,14 @@ fn command(
         .or_else(|| run_files.file_of(simulation)?.to_str().map(open))
 }
 
-/// Whether the user has worked on a task, which only a session file can restore.
+/// Whether the user has worked on a task or a practice problem, which only a session file can restore.
 fn needs_session_file(simulation: &Simulation) -> bool {
-    has_task(simulation) && line_in_play(simulation).is_none()
+    position_in_problem(simulation).is_some()
+        || (has_task(simulation) && line_in_play(simulation).is_none())
+}
+
+/// If a practice problem is open, returns how many of its statements are done.
+fn position_in_problem(simulation: &Simulation) -> Option<usize> {
+    let (open, position) = simulation.play()?;
+    is_problem(&open.play).then_some(position)
 }

@@ -1,0 +1,96 @@
+//! Practice results across processes: quitting, `--last`, and two windows.
+
+use crate::support::cli::Folder;
+use crate::support::practice::{problem_text, questions};
+use crate::support::pty::{PROGRAM, Pty};
+use granary::play::statement::ANSWER_LETTERS;
+use granary::play::{Instruction, parse_play};
+
+fn open(folder: &Folder, words: &[&str]) -> Pty {
+    let path = folder.path_string("");
+    let variables = [("XDG_DATA_HOME", &*path), ("XDG_STATE_HOME", &*path)];
+    let mut pty = Pty::open_with(200, 50, &[&[PROGRAM], words].concat(), &variables);
+    pty.wait_for_frame("Practice ");
+    pty
+}
+
+/// Opens a problem at its first question. Also returns the keys of the right choice and of a wrong one.
+fn at_question(folder: &Folder, number: u64) -> (Pty, [String; 2]) {
+    let play = parse_play(&problem_text(number)).expect("it is a play");
+    let index = play.statements.iter().position(|it| matches!(it.what, Instruction::Ask(_)));
+    let line = play.statements[index.expect("it has a question") + 1].place.line;
+    let mut pty = open(folder, &[&format!("practice-{number}"), "--at", &format!("line {line}")]);
+    pty.wait_for("skip");
+    let right = questions(&play)[0].right;
+    (pty, [right, usize::from(right == 0)].map(|it| ANSWER_LETTERS[it].to_lowercase().to_string()))
+}
+
+/// Quits, and returns the argument of the printed command.
+fn quit(mut pty: Pty) -> String {
+    pty.press("q");
+    let shown = pty.end().shown;
+    let (_, command) = shown.split_once("To return to this moment:\ngranary-tui ").expect(&shown);
+    command.trim().to_owned()
+}
+
+#[test]
+fn last_and_the_printed_command_reopen_a_problem_with_its_answer() {
+    let folder = Folder::with(&[]);
+    let (mut pty, [_, wrong]) = at_question(&folder, 41);
+    pty.press(&wrong);
+    pty.wait_for("You guessed");
+    let argument = quit(pty);
+    for word in ["--last", &argument] {
+        let mut pty = open(&folder, &[word]);
+        pty.wait_for("You guessed");
+        pty.press("L");
+        pty.wait_for("0 of 1 right");
+    }
+}
+
+#[test]
+fn the_printed_command_reopens_a_problem_that_is_at_its_starting_logs() {
+    let play = parse_play(&problem_text(41)).expect("it is a play");
+    let back = play.statements.iter().position(|it| matches!(it.what, Instruction::Back(_)));
+    let line = format!("line {}", play.statements[back.expect("it goes back") + 2].place.line);
+    let heading =
+        |pty: &Pty| pty.shown().lines().rfind(|it| it.contains("Practice ")).map(str::to_owned);
+    for words in [&["practice"][..], &["practice-41", "--at", &line]] {
+        let folder = Folder::with(&[]);
+        let pty = open(&folder, words);
+        let before = heading(&pty);
+        assert_eq!(heading(&open(&folder, &[&quit(pty)])), before);
+    }
+}
+
+#[test]
+fn several_windows_count_each_first_answer_once_even_if_they_quit_at_once() {
+    let folder = Folder::with(&[("granary/course", b"figure-8 3/19\nof a later version\n")]);
+    let windows = [41, 41, 42].map(|number| at_question(&folder, number));
+    for ((mut pty, keys), key) in windows.into_iter().zip([1, 0, 0]) {
+        pty.press(&format!("{}q", keys[key]));
+        pty.end();
+    }
+    let mut pty = open(&folder, &["practice-43"]);
+    pty.press("L");
+    pty.wait_for("1 of 2 right");
+    let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+    assert!(course.starts_with("figure-8 3/19\nof a later version\npractice 41 "), "{course}");
+}
+
+#[test]
+fn results_that_cannot_be_saved_are_reported_and_saved_later() {
+    let folder = Folder::with(&[("granary/course/file", b"")]);
+    let (mut pty, [_, wrong]) = at_question(&folder, 41);
+    pty.wait_for("progress is not saved");
+    pty.press(&wrong);
+    pty.wait_for("You guessed");
+    pty.press(":lesson 2\r");
+    pty.wait_for_frame("First election");
+    std::fs::remove_dir_all(folder.path("granary/course")).expect("it is there");
+    pty.press("n");
+    pty.wait_for_frame("Five servers have just started");
+    quit(pty);
+    let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+    assert!(course.contains(" wrong="), "{course}");
+}
