@@ -97,9 +97,14 @@ impl RpcReports {
         self.milestones = MilestoneKeys::Pending;
     }
 
+    /// Ends going by milestones, so that the next step counts as the user's own.
+    pub(crate) fn leave_milestones(&mut self) {
+        self.milestones = MilestoneKeys::Unused;
+    }
+
     /// Expects a step from this moment. The previous report stays until the run has moved.
     pub(crate) fn expect_step(&mut self, moment: Moment) {
-        self.milestones = MilestoneKeys::Unused;
+        self.leave_milestones();
         let previous = self.stepping.take();
         let (report, selected) = previous.map(|it| (it.report, it.selected)).unwrap_or_default();
         self.stepping = Some(Box::new(Stepping { moment, is_pending: true, report, selected }));

@@ -43,6 +43,15 @@ fn a_milestone_is_not_reported_as_its_last_delivery() {
 }
 
 #[test]
+fn a_typed_step_after_a_milestone_shows_its_rpc() {
+    for line in ["step", "step 2", "crash s5; step"] {
+        let mut window = TestWindow::of(5);
+        window.keys("n").line(line).sees("lastLogIndex");
+        window.keys("n").misses("lastLogIndex");
+    }
+}
+
+#[test]
 fn a_play_without_pages_is_told_by_its_milestones() {
     let mut window = TestWindow::playing("cluster 3; elect s3; settle; crash s1");
     let told = captions(window.keys("V"), "PgDn");

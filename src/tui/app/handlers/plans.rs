@@ -7,6 +7,7 @@ use crate::session::Simulation;
 use crate::session::course::figures;
 use crate::session::course::practice::Problem;
 use crate::session::finding::STATES as DEFAULT_STATE_BUDGET;
+use crate::sim::cluster::Action;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
 use crate::sim::explain::why::WhyQuestion;
@@ -68,6 +69,11 @@ impl App {
             return;
         }
         alarm::close_to_act(self);
+        let is_step =
+            |it: &Statement| matches!(it.what, Instruction::Act { action: Action::Step(_), .. });
+        if statements.iter().any(is_step) {
+            self.ui.rpcs.leave_milestones();
+        }
         let is_typed = true;
         self.simulation.queue_statements(statements, is_typed);
         self.start_clock_in_lecture();
