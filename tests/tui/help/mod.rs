@@ -3,4 +3,5 @@
 mod pages;
 mod paper;
 mod questions;
+mod rules;
 mod search;

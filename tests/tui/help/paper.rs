@@ -6,13 +6,13 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::update::LoopRequest;
 
 /// Pastes a search into the help.
-fn searching(text: &str) -> TestWindow {
+pub(super) fn searching(text: &str) -> TestWindow {
     let mut window = TestWindow::of(5);
     window.keys("?").send(&Input::Paste(text.to_owned()));
     window
 }
 
-fn open_name(window: &TestWindow) -> Option<&'static str> {
+pub(super) fn open_name(window: &TestWindow) -> Option<&'static str> {
     Some(window.app.simulation.play()?.0.shipped?.name)
 }
 

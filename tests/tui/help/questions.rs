@@ -100,7 +100,9 @@ fn selected_line(window: &mut TestWindow) -> String {
 }
 
 fn blocks() -> impl Iterator<Item = &'static str> {
-    ANSWERS.split("\n\n").filter(|block| !block.starts_with('#') && !block.starts_with("manual: "))
+    let is_answer =
+        |block: &&str| !["#", "manual: ", "rule: "].iter().any(|it| block.starts_with(it));
+    ANSWERS.split("\n\n").filter(is_answer)
 }
 
 fn collapse_whitespace(text: &str) -> String {
@@ -203,6 +205,25 @@ fn a_question_about_the_order_of_work_has_an_answer() {
         ("how do I implement raft step by step", "order should I implement"),
         ("classic mistakes in each step", "An order of work"),
     ]);
+}
+
+#[test]
+fn the_words_of_other_courses_and_of_the_code_find_their_answers() {
+    assert_first_results(&[
+        ("fast backup", "go back one entry at a time"),
+        ("how does fast backup work", "go back one entry at a time"),
+        ("conflictTerm", "go back one entry at a time"),
+        ("what is conflictIndex", "go back one entry at a time"),
+        ("XLen", "go back one entry at a time"),
+        ("memory transport", "real or simulated"),
+        ("MemTransport", "real or simulated"),
+    ]);
+}
+
+#[test]
+fn the_answer_on_adding_a_note_has_the_command() {
+    assert!(search_help("add a note", 1000)[2].contains(":note"));
+    help_with_query("add a note").sees(":note");
 }
 
 #[test]

@@ -235,10 +235,14 @@ fn describe(view: &View<'_>, item: &HelpItem) -> String {
         _ if shows_essentials(view) => {
             "* lists all keys. Or type a question, such as: what is a term?".to_owned()
         }
+        (_, HelpAction::OpenAtStart(play)) if item.choice().is_some() => {
+            let name = search::play_name(play);
+            format!("Enter shows all of it, and a second Enter opens {name}. {esc_hint}")
+        }
         (_, HelpAction::OpenAtStart(play)) => {
             format!("Enter opens {}. {esc_hint}", search::play_name(play))
         }
-        (_, HelpAction::Read(_)) => format!("Enter or a click shows all of it. {esc_hint}"),
+        _ if item.choice().is_some() => format!("Enter or a click shows all of it. {esc_hint}"),
         _ if item.answer.is_some() => esc_hint.to_owned(),
         (HelpLine::Key { keys, about, .. }, _) => view.theme.drawn(&format!("{keys}  {about}")),
         (HelpLine::Group(name), _) => name.clone(),

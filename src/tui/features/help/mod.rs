@@ -161,6 +161,10 @@ pub(crate) fn clear_search(app: &mut App) -> KeyResult {
 pub(crate) fn run_selected_line(app: &mut App) -> KeyResult {
     let cursor = app.ui.pane_scroll(Pane::Help).cursor;
     let item = matching_items(&app.view()).into_iter().nth(cursor).ok_or("choose a line first")?;
+    if let Some(position) = item.choice() {
+        open_choice(app, position);
+        return Ok(());
+    }
     match item.action {
         HelpAction::Key(Ok(resolved_key)) => {
             app.ui.close_overlay();
@@ -171,7 +175,6 @@ pub(crate) fn run_selected_line(app: &mut App) -> KeyResult {
         }
         HelpAction::Action(action) => app.run_menu_action(action),
         HelpAction::Verb(verb) => app.run_menu_action(action_for_verb(app, verb)),
-        HelpAction::Read(position) => open_choice(app, position),
         HelpAction::Open(play) => lesson_list::resume_play(app, play),
         HelpAction::OpenAtStart(play) => {
             app.open_play(play.name);

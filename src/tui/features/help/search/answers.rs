@@ -1,15 +1,18 @@
 //! Parses `assets/help-answers.txt`, which holds the help's answers and extra search phrases for sections of the
-//! manual. Each term of the Raft paper becomes an answer too.
+//! manual and for rules. Each term of the Raft paper and each rule becomes an answer too.
 
 use super::intent::{Intent, RequestedAction};
 use super::paper_terms::{PaperTerm, TERMS};
 use super::sections::Section;
+use crate::raft::node::rules::{RULES, Rule};
+use crate::session::shipped_play;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The file describes its own format.
 const FILE: &str = include_str!("../../../../../assets/help-answers.txt");
 const SECTION_PREFIX: &str = "manual: ";
+const RULE_PREFIX: &str = "rule: ";
 
 pub(crate) struct Answer {
     /// The question or the term, then other ways to ask for it.
@@ -20,6 +23,7 @@ pub(crate) struct Answer {
     /// The built-in play that shows it. Empty if there is none.
     pub(super) play: &'static str,
     pub(super) term: Option<&'static PaperTerm>,
+    pub(super) rule: Option<&'static Rule>,
     pub(super) suited_intent: Intent,
 }
 
@@ -31,20 +35,43 @@ pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
         text_in_browser: format!("{}.", term.meaning),
         play: term.play,
         term: Some(term),
+        rule: None,
         suited_intent: Intent::UnderstandRaft,
     }));
+    answers.extend(RULES.iter().filter_map(rule_answer));
     answers
 });
 
+/// Explains a rule in the words of its play.
+fn rule_answer(rule: &'static Rule) -> Option<Answer> {
+    let shipped = shipped_play(&format!("rules/{}", rule.word))?;
+    let play = shipped.name;
+    let (_, about) = shipped.title_and_about();
+    let text = format!("The play {play} switches this rule off. {about}");
+    Some(Answer {
+        phrasings: [&[rule.brief, rule.sentence], phrasings_of(RULE_PREFIX, rule.word)].concat(),
+        text_in_browser: text.clone(),
+        text,
+        play,
+        term: None,
+        rule: Some(rule),
+        suited_intent: Intent::UnderstandRaft,
+    })
+}
+
 /// Returns a section's extra search phrases. Only sections that explain a task have any.
 pub(super) fn section_phrasings(section: &Section) -> &'static [&'static str] {
-    static BY_HEADING: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
-        let blocks = FILE.split("\n\n").filter_map(|block| block.strip_prefix(SECTION_PREFIX));
-        blocks
+    phrasings_of(SECTION_PREFIX, section.heading)
+}
+
+/// The `also:` phrases of the block that begins with this prefix and name.
+fn phrasings_of(prefix: &str, name: &str) -> &'static [&'static str] {
+    static BY_FIRST_LINE: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
+        FILE.split("\n\n")
             .filter_map(|block| Some((block.lines().next()?, other_phrasings(block).collect())))
             .collect()
     });
-    BY_HEADING.get(section.heading).map_or(&[], Vec::as_slice)
+    BY_FIRST_LINE.get([prefix, name].concat().as_str()).map_or(&[], Vec::as_slice)
 }
 
 fn other_phrasings(block: &str) -> impl Iterator<Item = &str> {
@@ -55,7 +82,7 @@ fn parse_answers() -> Vec<Answer> {
     let mut answers = Vec::new();
     let mut is_about_program = false;
     for block in FILE.split("\n\n") {
-        if block.starts_with('#') || block.starts_with(SECTION_PREFIX) {
+        if ["#", SECTION_PREFIX, RULE_PREFIX].iter().any(|prefix| block.starts_with(prefix)) {
             is_about_program |= block == "# The window";
             continue;
         }
@@ -89,6 +116,7 @@ fn parse_answers() -> Vec<Answer> {
             text: [text_lines, terminal_lines].concat().join(" "),
             play,
             term: None,
+            rule: None,
             suited_intent,
         });
     }
@@ -99,6 +127,15 @@ impl Answer {
     pub(super) fn has_instructions_for(&self, action: RequestedAction<'_>) -> bool {
         self.suited_intent == Intent::UseProgram
             && self.phrasings.iter().any(|phrasing| action.is_asked_by(phrasing))
+    }
+
+    /// The part of the text that is indexed. The example of a rule is left out, because its crashes and partitions would
+    /// match questions about those faults.
+    pub(super) fn searched_text(&self) -> &str {
+        match self.text.split_once(" Here") {
+            Some((reason, _)) if self.rule.is_some() => reason,
+            _ => &self.text,
+        }
     }
 
     pub(super) fn text(&self, in_browser: bool) -> &str {

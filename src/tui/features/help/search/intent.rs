@@ -21,6 +21,8 @@ const OTHER_HOW_TO_PHRASES: [&str; 6] =
     ["can i", "i want", "like to", "a way to", "which key", "what key"];
 const ABOUT_RAFT: [&str; 8] =
     ["why", "when", "what if", "what happens", "what causes", "how does", "how are", "should"];
+/// Words with which a question supposes that something were different.
+const SUPPOSING_WORDS: &str = "if suppose supposing imagine assume without instead would";
 const ABOUT_PROGRAM: &str =
     "granary program simulator simulation window screen terminal press option flag file";
 
@@ -63,6 +65,12 @@ impl Intent {
             Self::Unclear
         }
     }
+}
+
+/// Whether a search asks "what if" about Raft, in these words or others.
+pub(super) fn is_hypothetical(search: &str) -> bool {
+    Intent::of(search) != Intent::UseProgram
+        && search.split([' ', ',']).any(|word| is_one_of(word, SUPPOSING_WORDS))
 }
 
 /// What the user wants to do: `split` and `network` in `how do i split the network into two halves`.

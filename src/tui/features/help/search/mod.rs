@@ -58,6 +58,8 @@ pub(crate) struct HelpItem {
     pub(crate) answer: Option<String>,
     pub(crate) has_gap_below: bool,
     pub(crate) action: HelpAction,
+    /// Its position among the choices. Enter on a choice shows its full text, before it runs the action.
+    choice: Option<usize>,
 }
 
 /// What Enter does on a line.
@@ -72,8 +74,6 @@ pub(crate) enum HelpAction {
     Open(&'static ShippedPlay),
     /// Opens a play at its start: the text where the user left it may be unrelated to the search.
     OpenAtStart(&'static ShippedPlay),
-    /// Shows the full text of the choice at this index.
-    Read(usize),
 }
 
 /// Builds the tables that the first search would otherwise have to build.
@@ -155,7 +155,8 @@ fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem
         Topic::Answer { answer, .. } if !is_window_tiny => answer.text(in_browser).to_owned(),
         _ => excerpt(best, in_browser),
     };
-    let guess = HelpItem { answer: Some(text), has_gap_below: true, ..others.remove(0) };
+    let action = best.play().map_or(NOTHING_TO_OPEN, HelpAction::OpenAtStart);
+    let guess = HelpItem { answer: Some(text), has_gap_below: true, action, ..others.remove(0) };
     [titled(&title, vec![guess]), titled("Or is it one of these?", others)].concat()
 }
 
@@ -183,7 +184,10 @@ fn excerpt(topic: Topic, in_browser: bool) -> String {
 
 fn choice_lines(choices: &[Topic]) -> Vec<HelpItem> {
     let line = |(position, topic): (usize, &Topic)| {
-        HelpItem::new("", "", topic.title(), HelpAction::Read(position))
+        // A rule is offered for the sake of its play, so even its one line names that.
+        let play = topic.play().filter(|_| topic.is_rule());
+        let action = play.map_or(NOTHING_TO_OPEN, HelpAction::OpenAtStart);
+        HelpItem { choice: Some(position), ..HelpItem::new("", "", topic.title(), action) }
     };
     choices.iter().enumerate().map(line).collect()
 }
@@ -207,9 +211,9 @@ fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
     let mut sections = Vec::new();
     for &topic in topics {
         match topic {
-            Topic::Answer { answer, title } => {
+            Topic::Answer { answer, .. } => {
                 let text = answer.text(view.ui.preferences.in_browser);
-                answers.push(HelpItem::answer(title, text.to_owned(), answer.play));
+                answers.push(HelpItem::answer(&topic.title(), text.to_owned(), answer.play));
             }
             Topic::Section { section, .. } => {
                 let title = format!("{} (granary-tui help {})", section.heading, section.page);
@@ -310,9 +314,9 @@ fn titled(title: &str, mut lines: Vec<HelpItem>) -> Vec<HelpItem> {
 }
 
 impl HelpItem {
-    /// Its position among the choices, if it is one.
+    /// `None` if it is not a choice.
     pub(crate) fn choice(&self) -> Option<usize> {
-        if let HelpAction::Read(position) = self.action { Some(position) } else { None }
+        self.choice
     }
 
     /// Its answer, wrapped. A line of an example keeps its indent.
@@ -328,7 +332,7 @@ impl HelpItem {
     fn new(keys: &str, label: &str, about: String, action: HelpAction) -> Self {
         let line =
             HelpLine::Key { keys: keys.to_owned(), label: label.to_owned(), about, active: true };
-        Self { line, answer: None, has_gap_below: false, action }
+        Self { line, answer: None, has_gap_below: false, action, choice: None }
     }
 
     fn answer(title: &str, text: String, play: &str) -> Self {
@@ -354,6 +358,7 @@ impl From<HelpRow> for HelpItem {
             answer: None,
             has_gap_below: false,
             action: HelpAction::Key(row.run),
+            choice: None,
         }
     }
 }

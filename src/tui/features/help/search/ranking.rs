@@ -2,10 +2,11 @@
 
 use super::answers::{ANSWERS, Answer, section_phrasings};
 use super::index::{Index, Match};
-use super::intent::{Intent, RequestedAction, without_examples};
+use super::intent::{Intent, RequestedAction, is_hypothetical, without_examples};
 use super::paper_terms::{Fit, TermSearch};
 use super::sections::{SECTIONS, Section};
 use super::words::{are_nearly_same, keywords};
+use crate::session::{ShippedPlay, shipped_play};
 use crate::tui::parsers::is_one_of;
 use std::cell::RefCell;
 use std::sync::LazyLock;
@@ -16,6 +17,13 @@ const RESULTS_MAX: usize = 5;
 const SHARE_OF_CERTAIN_MIN: f32 = 0.3;
 /// The weight of a term's one-line definition, relative to a full answer.
 const TERM_FACTOR: f32 = 0.7;
+/// The weight of a rule. It is low, because a rule has the same words as the answer that explains its topic.
+const RULE_FACTOR: f32 = 0.6;
+/// What a "what if" question adds to that weight, if it has exactly the words of one of the rule's phrasings. A looser
+/// match adds less, because it may be about a fault that Raft handles.
+const BROKEN_RULE_BONUS: f32 = 0.7;
+/// The fraction of the best score that a rule needs to move up to second place.
+const RULE_SHARE_MIN: f32 = 0.2;
 /// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
 const PASSAGE_FACTOR: f32 = 0.8;
 const PASSAGE_COVERAGE_MIN: f32 = 0.6;
@@ -64,19 +72,18 @@ pub(super) struct Results {
 struct Candidate {
     topic: Topic,
     relevance: Match,
-    /// The search is the name of this term.
+    /// The search is the name of this term or rule.
     is_exact_term: bool,
     /// The number of search words that match literally, or 0 unless the search equals a title or a phrasing, or names
-    /// an `--option`. Candidates are sorted by this first, and then by score.
+    /// an `--option` or a rule. Candidates are sorted by this first, and then by score.
     literal_words: usize,
 }
 
 /// The search index. It holds the answers, and then each section's heading followed by its passages.
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
-    let in_browser = false;
     let mut texts: Vec<_> = ANSWERS
         .iter()
-        .map(|answer| (answer.phrasings.clone(), vec![answer.text(in_browser)]))
+        .map(|answer| (answer.phrasings.clone(), vec![answer.searched_text()]))
         .collect();
     for section in SECTIONS.iter() {
         let phrasings = section_phrasings(section);
@@ -129,7 +136,24 @@ fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
     candidates.sort_by(|a, b| {
         b.literal_words.cmp(&a.literal_words).then(b.relevance.score.total_cmp(&a.relevance.score))
     });
+    if is_hypothetical(search) {
+        place_best_rule(search, &mut candidates);
+    }
     candidates
+}
+
+/// Puts the best rule directly after the answer that explains its topic. A rule that ranks higher stays first, unless that
+/// answer is certain.
+fn place_best_rule(search: &str, ranked: &mut [Candidate]) {
+    let Some(other) = ranked.iter().position(|it| !it.topic.is_rule()) else { return };
+    if ranked[0].literal_words == 0 && is_first_certain(search, &ranked[other..]) {
+        ranked[..=other].rotate_right(1);
+    }
+    if let Some(rule @ 2..) = ranked.iter().position(|it| it.topic.is_rule())
+        && ranked[rule].relevance.score >= ranked[0].relevance.score * RULE_SHARE_MIN
+    {
+        ranked[1..=rule].rotate_right(1);
+    }
 }
 
 /// Splits ranked candidates into those to show in full and those to offer by title.
@@ -153,7 +177,7 @@ fn split_by_certainty(search: &str, ranked: &[Candidate]) -> Results {
 
 fn is_first_certain(search: &str, ranked: &[Candidate]) -> bool {
     let Some((best, others)) = ranked.split_first() else { return false };
-    // Only another full answer counts as a rival. A section or a term with a close score usually says the same thing.
+    // Only another full answer counts as a rival. A section, term or rule with a close score usually says the same.
     let rival = others.iter().find(|other| other.is_full_answer());
     let has_same_words = |candidate: &Candidate| candidate.relevance.closeness >= SAME_WORDS;
     let has_lead = rival.is_none_or(|rival| {
@@ -181,6 +205,7 @@ fn rate_answers(
     in_browser: bool,
 ) -> Vec<Candidate> {
     let term_search = TermSearch::new(search);
+    let rule_bonus = if is_hypothetical(search) { BROKEN_RULE_BONUS } else { 0.0 };
     let action = RequestedAction::of(search);
     let mut candidates = Vec::new();
     for (answer, &relevance) in ANSWERS.iter().zip(matches) {
@@ -205,6 +230,11 @@ fn rate_answers(
                 title = term_match.name;
                 is_exact_term = term_match.fit == Fit::Exact;
             }
+        } else if let Some(rule) = answer.rule {
+            score *= RULE_FACTOR + rule_bonus * relevance.closeness;
+            is_exact_term = search.split([' ', '-']).eq(rule.word.split('-'));
+            literal_words =
+                usize::from(intent != Intent::UseProgram && names_rule(search, rule.word));
         } else {
             // The index reduces a phrase such as `what if` to a common word, so compare whole phrases too. A single
             // word says too little to be certain.
@@ -272,6 +302,12 @@ fn count_title_words(search: &str, title: &str) -> usize {
     if is_title { search.split(' ').count() } else { 0 }
 }
 
+/// Whether a search has the name of a rule or of its play. A name without a hyphen is an ordinary word, and does not count.
+fn names_rule(search: &str, name: &str) -> bool {
+    let mut words = search.split(|it: char| !it.is_alphanumeric() && !matches!(it, '-' | '/'));
+    words.any(|word| word.contains(['-', '/']) && word.trim_start_matches("rules/") == name)
+}
+
 /// Counts the words of `search` that appear between backticks in `text`. Returns 0 unless one of them is an `--option`.
 fn count_option_words(search: &str, text: &str) -> usize {
     if !search.contains("--") {
@@ -301,11 +337,22 @@ pub(super) fn basics() -> Vec<Topic> {
 
 impl Candidate {
     fn is_full_answer(&self) -> bool {
-        matches!(self.topic, Topic::Answer { answer, .. } if answer.term.is_none())
+        matches!(self.topic, Topic::Answer { answer, .. } if answer.term.is_none() && answer.rule.is_none())
     }
 }
 
 impl Topic {
+    pub(super) fn is_rule(self) -> bool {
+        matches!(self, Self::Answer { answer, .. } if answer.rule.is_some())
+    }
+
+    pub(super) fn play(self) -> Option<&'static ShippedPlay> {
+        match self {
+            Self::Answer { answer, .. } => shipped_play(answer.play),
+            Self::Section { .. } => None,
+        }
+    }
+
     /// Whether these are an answer and a section with nearly the same title.
     fn duplicates(self, other: Self) -> bool {
         match (self, other) {
@@ -319,6 +366,7 @@ impl Topic {
 
     pub(super) fn title(self) -> String {
         match self {
+            Self::Answer { title, .. } if self.is_rule() => format!("Rule: {title}"),
             Self::Answer { title, .. } => title.to_owned(),
             Self::Section { section, .. } => {
                 format!("{} (manual: {})", section.heading, section.page)

@@ -1,0 +1,102 @@
+//! The help leads to a rule's play, from the rule's name and from a question about Raft without that rule.
+
+use super::paper::{open_name, searching};
+use crate::support::window::TestWindow;
+use granary::node::rules::RULES;
+use granary::tui::search_help;
+
+/// The plays that the command line offers for a search, in order.
+fn printed_plays(search: &str) -> Vec<String> {
+    let lines = search_help(search, 1000);
+    let names = lines.iter().filter_map(|line| line.trim().strip_prefix("See it: granary-tui "));
+    names.map(str::to_owned).collect()
+}
+
+/// The play that Enter leads to. One press may end the question, and one may show the whole of a guess.
+fn opened_play(window: &mut TestWindow) -> Option<&'static str> {
+    (0..3).find_map(|_| open_name(window.keys("Enter")))
+}
+
+fn with_second_result_selected(search: &str) -> TestWindow {
+    let mut window = searching(search);
+    // A heading comes between the first two results.
+    window.keys("Down Down");
+    window
+}
+
+fn leads_straight_to(search: &str, rule: &str) -> bool {
+    let play = format!("rules/{rule}");
+    printed_plays(search).first() == Some(&play)
+        && opened_play(&mut searching(search)) == Some(&play)
+}
+
+#[test]
+fn the_name_of_a_rule_leads_to_its_play() {
+    for name in RULES.iter().map(|rule| rule.word) {
+        let play = format!("rules/{name}");
+        assert!(leads_straight_to(&play, name), "{play}");
+        assert!(printed_plays(&name.replace('-', " ")).contains(&play), "{name}");
+        if name.contains('-') {
+            assert!(leads_straight_to(name, name), "{name}");
+            assert!(leads_straight_to(&format!("what is `{name}` for?"), name), "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_name_that_is_an_ordinary_word_is_explained_before_its_rule() {
+    let mut window = searching("majority");
+    window.sees("▌What is a majority").keys("Down Enter");
+    assert_eq!(open_name(&window), Some("rules/majority"));
+}
+
+#[test]
+fn a_guess_names_its_play() {
+    let question = "what if two servers disagree";
+    assert!(search_help(question, 80)[0].starts_with("Closest match"));
+    assert_eq!(printed_plays(question)[0], "lessons/log-conflict-repair");
+    searching(question).sees("opens lesson 8");
+}
+
+#[test]
+fn a_reply_before_the_sync_leads_to_its_rule() {
+    let question = "what if a follower replies before it writes to disk";
+    assert!(leads_straight_to(question, "ack-after-sync"));
+}
+
+/// An answer that explains the topic may come before the rule.
+#[test]
+fn a_what_if_question_has_the_play_of_its_rule_first_or_second() {
+    let cases: Vec<_> =
+        include_str!("what-if.txt").lines().filter_map(|line| line.split_once('\t')).collect();
+    let mut misses = Vec::new();
+    let mut first_count = 0;
+    for &(rule, question) in &cases {
+        let play = format!("rules/{rule}");
+        if leads_straight_to(question, rule) {
+            first_count += 1;
+        } else if !printed_plays(question).contains(&play)
+            || opened_play(&mut with_second_result_selected(question)) != Some(&play)
+        {
+            misses.push(question);
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+    assert!(4 * first_count >= 3 * cases.len(), "{first_count}");
+    for rule in RULES {
+        assert!(cases.iter().any(|(name, _)| *name == rule.word), "{}", rule.word);
+    }
+}
+
+#[test]
+fn a_question_about_a_fault_that_raft_handles_does_not_begin_with_a_rule() {
+    for question in [
+        "what if the new leader crashes immediately",
+        "what if a leader sees a higher term",
+        "what if a vote request is lost",
+        "what if a heartbeat is lost",
+        "what if an old leader comes back",
+    ] {
+        assert!(!search_help(question, 1000)[1].contains("Rule: "), "{question}");
+    }
+}
