@@ -95,6 +95,9 @@ fn the_keys_in_its_table_do_what_it_says() {
     window.keys(key_to("restart")).sees("5 of 5 connected");
     window.keys(key_to("split")).keys("14|235 Enter").sees("split 14│235");
     window.keys(key_to("heal")).sees("5 of 5 connected");
+    window.keys(key_to("go back")).sees("IN PAST");
+    assert!(window.keys(key_to("projector")).app.ui.presents);
+    TestWindow::of(5).keys(&[key_to("next"); 3].join(" ")).sees("s2 leads term 1");
 }
 
 #[test]
