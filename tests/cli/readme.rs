@@ -5,8 +5,10 @@ use crate::support::cli::{
 };
 use crate::support::golden::difference;
 use crate::support::play_files::manual_topics;
+use crate::support::window::TestWindow;
 use granary::session::{CHALLENGES, LESSONS};
-use granary::tui::keymap::{BINDINGS, KeyGroup};
+use granary::tui::keymap::legend::LEGEND_TITLE;
+use granary::tui::keymap::{BINDINGS, HelpLine, KeyGroup, help};
 use std::path::Path;
 use std::sync::Mutex;
 
@@ -68,6 +70,19 @@ fn the_manuals_key_table_matches_the_bindings() {
     }
     let expected = expected.join("\n") + "\n";
     assert_block("window", "keys", &expected);
+}
+
+#[test]
+fn the_manuals_sign_table_matches_the_legend() {
+    let window = TestWindow::of(5);
+    let lines = help("", &window.app.view()).into_iter().map(|row| row.line);
+    let mut expected = vec!["| you see | it means |".to_owned(), "|---|---|".to_owned()];
+    for line in lines.skip_while(|line| *line != HelpLine::Group(LEGEND_TITLE.to_owned())) {
+        if let HelpLine::Key { keys, about, .. } = line {
+            expected.push(format!("| {} | {} |", code(&keys), cell(&about)));
+        }
+    }
+    assert_block("reference", "signs", &(expected.join("\n") + "\n"));
 }
 
 #[test]

@@ -30,6 +30,13 @@ fn the_legend_begins_with_the_signs_on_the_screen() {
 }
 
 #[test]
+fn the_legend_explains_that_the_window_is_in_the_past() {
+    let meaning = "you have gone back";
+    assert!(!current_legend(&mut after(3, "tick 2")).contains(meaning));
+    assert!(current_legend(after(3, "tick 2").keys("b")).contains(meaning));
+}
+
+#[test]
 fn outside_the_logs_a_check_mark_is_not_used_for_anything_else() {
     let shown = after(5, "elect s1 s3; tick").shown();
     assert!(!shown.contains(['✓', '✗']), "{shown}");

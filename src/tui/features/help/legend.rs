@@ -1,4 +1,4 @@
-//! Legend of the signs in the window, and which of them a frame shows.
+//! Legend of the signs in the window, and which of them a frame shows. The manual's table is generated from it.
 //!
 //! The signs are written in Unicode; the drawing code substitutes ASCII where needed.
 
@@ -7,7 +7,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number.
 #[rustfmt::skip]
-pub(super) const SIGNS: [(&str, &str, &[&str]); 28] = [
+pub(super) const SIGNS: [(&str, &str, &[&str]); 38] = [
     ("★ ☆", "a leader; a leader that is stale, or has no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
@@ -16,17 +16,17 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 28] = [
     ("match", "the last index that a follower confirmed to the leader; 0: none yet", &["next match"]),
     ("!4", "a conflict: a different entry is committed here or earlier", &["!9", "! 9"]),
     ("✗4 x=5", "below or after a log: an entry that was deleted or lost", &["✗9", "✗ 9", "✗ #9", " deleted"]),
-    ("no-op", "an entry without a command, which each new leader appends", &["no-op"]),
+    ("no-op", "an entry without a command, which a new leader appends", &["no-op"]),
     ("hidden", "entries that are out of view; z shows all, with their commands", &["9 hidden"]),
-    ("· ◂ ≠ =", "in a store: not set; ◂ or ≠: it lags or differs; =: it agrees", &["│◂", "≠", "·\n", "│="]),
+    ("· ◂ ≠ =", "a key that is not set; a store that lags or differs (◂ ≠), or agrees", &["│◂", "≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
-    ("next ▸7", "nextIndex; if pipelined, it rises on sending; ▸: a repair tries 7", &["▸#9", "next match"]),
+    ("next ▸7", "the leader's nextIndex for a follower; a repair is trying nextIndex 7", &["▸#9", "next match"]),
     ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«"]),
     ("▮▮▯··", "a candidate has two votes and needs one more", &["▮", "▯"]),
     ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
     ("? #7-8", "on a link: a vote request; entries 7 and 8; #6? checks entry 6", &["vote?", "RequestVote", "AppendEntries", "#9↓", "↙#9", "#9↘", "↑#9", "←#9", "#9→", "↖#9", "#9↗"]),
-    ("yes no", "replies (y, n, red arrow); ok7: has #7; ✗: lost; 2×: twice; +3: 3 more", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
+    ("yes no", "on a link: a reply, which may be shortened to y, n or a red arrow", &["yes", "refusal", "rejection", "repl"]),
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),
@@ -36,6 +36,16 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 28] = [
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
     ("━▶ ━▷ ·", "the delivered message; the selected one, in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
     ("╳ ‖", "on a link: messages from the nearer server are lost; they are held", &["╳", "‖"]),
+    ("ok7 ✗", "on a link: a reply that confirms the entries up to 7; a lost message", &["has #9", "ok9", " lost"]),
+    ("2× +3", "on a link: two such messages; three more messages follow", &["9×"]),
+    ("IN PAST", "you have gone back, and the run continues beyond this moment", &["IN PAST"]),
+    ("hears 1", "the number of servers whose messages can reach this leader", &["hears 9"]),
+    ("2-way 2", "the number of servers that this leader can both reach and hear", &["9-way 9"]),
+    ("#5 term 3", "on a snapshot: the last entry that it replaces", &["snapshot"]),
+    ("c1:2", "after a command: it is from client 1, with serial number 2", &["c9:9"]),
+    ("s1,3-5", "in Store: these servers agree, so they share a column or row", &["s9,9", "s9-9"]),
+    ("+2 keys", "further keys, which do not fit or are dummy keys", &["+9 key"]),
+    ("grey", "a command on a server that is down, or a timer that is stopped", &[]),
 ];
 
 /// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear
