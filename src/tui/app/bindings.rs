@@ -77,7 +77,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(21),
     row(KeyGroup::Time, &[char_key('u', fallible!(App::undo_or_leave_play))], Always("undo"))
         .id(BindingId::Undo)
-        .help("undo the last action; at a play's start or end, leave the play")
+        .help("undo the last action or tick; at a play's start or end, leave the play")
         .refusal(|view| {
             refuse_if(
                 view.simulation.history().is_at_start() && !view.has_earlier_run(),
@@ -313,7 +313,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("move"),
     )
     .spelled("h j k l")
-    .help("move, like the arrows")
+    .help("move left, down, up or right; these keys do not turn pages")
     .within(PANES_AND_LISTS),
     row(
         KeyGroup::Moving,
