@@ -26,7 +26,11 @@ fn the_welcome_stays_true_without_timers_and_with_pre_votes() {
 #[test]
 fn the_welcome_leads_to_a_log_repair() {
     let mut window = TestWindow::of(5);
-    window.click_on("see a log repaired").sees("See a log repaired").keys("Up Enter");
+    window
+        .click_on("see a log repaired")
+        .sees("See a log repaired")
+        .keys("Up Up Enter")
+        .misses("Practice");
     assert!((0..8).any(|_| window.keys("n").shown().contains("deleted")), "{}", window.shown());
 }
 
