@@ -18,7 +18,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 38] = [
     ("✗4 x=5", "below or after a log: an entry that was deleted or lost", &["✗9", "✗ 9", "✗ #9", " deleted"]),
     ("no-op", "an entry without a command, which a new leader appends", &["no-op"]),
     ("hidden", "entries that are out of view; z shows all, with their commands", &["9 hidden"]),
-    ("· ◂ ≠ =", "a key that is not set; a store that lags or differs (◂ ≠), or agrees", &["│◂", "≠", "·\n", "│="]),
+    ("· ◂ ≠ =", "a key is not set (·); a store lags or differs (◂ ≠), or agrees (=)", &["│◂", "≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
     ("next ▸7", "the leader's nextIndex for a follower; a repair is trying nextIndex 7", &["▸#9", "next match"]),
     ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«"]),
