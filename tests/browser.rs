@@ -212,7 +212,7 @@ fn an_address_can_name_a_practice_problem_or_a_lesson_by_its_number() {
     for address in ["practice 58", "practice-58"] {
         Tab::open(address).sees("Practice 58 (Granary ");
     }
-    Tab::open("practice").sees("Five exam questions");
+    Tab::open("practice").sees("Six exam questions");
     Tab::open("lesson 6").sees("6 Crashes");
     Tab::open("").press(&[":", "open practice-3", "\r"]).sees("Practice 3 (Granary ");
 }

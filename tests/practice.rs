@@ -22,9 +22,9 @@ fn every_problem_passes_and_starts_from_logs_that_can_occur() {
 }
 
 #[test]
-fn every_problem_has_five_questions_and_proves_each_answer() {
+fn every_problem_has_six_questions_and_proves_the_five_answers_about_its_run() {
     for (number, play) in problems() {
-        assert_eq!(questions(play).len(), 5, "{number}");
+        assert_eq!(questions(play).len(), 6, "{number}");
         let is_proof = |pair: &&[Statement]| {
             matches!(
                 (&pair[0].what, &pair[1].what),
@@ -84,11 +84,11 @@ fn neither_the_position_nor_the_length_of_a_choice_gives_the_answer_away() {
     ];
     let of_kind = |kind: usize| problems().iter().map(move |(_, play)| &**questions(play)[kind]);
     let mut groups =
-        vec![("all questions".to_owned(), (0..5).flat_map(of_kind).collect::<Vec<_>>())];
+        vec![("all questions".to_owned(), (0..6).flat_map(of_kind).collect::<Vec<_>>())];
     // The short form has too few questions of each kind to tell a bias from chance.
     if is_long() {
         groups
-            .extend((0..5).map(|kind| (format!("question {}", kind + 1), of_kind(kind).collect())));
+            .extend((0..6).map(|kind| (format!("question {}", kind + 1), of_kind(kind).collect())));
     }
     let mut biases = Vec::new();
     for (group, questions) in groups {
@@ -115,9 +115,10 @@ fn an_offered_rejection_is_often_right_and_often_wrong_whatever_the_number_of_ch
     }
     assert!(!by_choice_count.is_empty());
     for (count, questions) in by_choice_count {
-        let percent = score(&questions, |_, text| is_rejection(text).into());
-        println!("with {count} choices, {percent:.0}% of the rejections are right");
-        assert!((25.0..=75.0).contains(&percent), "{count} choices: {percent}");
+        let rejections = questions.iter().filter(|it| is_rejection(&it.choices[it.right].text));
+        let percent = 100 * rejections.count() / questions.len();
+        println!("with {count} choices, a rejection is right in {percent}%");
+        assert!((25..=75).contains(&percent), "{count} choices: {percent}");
     }
 }
 
@@ -129,15 +130,19 @@ fn a_number_gives_the_same_problem_on_every_machine() {
     assert!(
         texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
     );
-    assert_eq!(crc32fast::hash(texts.as_bytes()), 3_729_956_459);
+    assert_eq!(crc32fast::hash(texts.as_bytes()), 1_947_050_832);
 }
 
 /// On paper, a leader without that entry in an earlier question would show that the entry can be lost.
 #[test]
-fn no_earlier_question_shows_a_winner_without_the_entry_of_the_last() {
+fn no_earlier_question_shows_a_winner_without_the_entry_of_the_fifth() {
     for (number, play) in problems() {
         let last = &questions(play)[4].text;
         let (holders, _) = last.split_once(" have #").expect("it names the servers with the entry");
+        let first = questions(play)[0];
+        let (_, outcome) =
+            first.choices[first.right].text.split_once("; ").expect("it has two parts");
+        assert!(outcome.strip_suffix(" wins").is_none_or(|it| holders.contains(it)), "{number}");
         let mut winner_count = 0;
         for statement in &play.statements {
             let Some(text) = statement.what.words().map(|text| without_pointing(text)) else {

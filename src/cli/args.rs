@@ -22,10 +22,9 @@ pub struct StartArgs {
     pub statements: Option<String>,
     /// Go to this moment: start, end, "tick N", "line N" or a mark
     ///
-    /// A mark is the name that a statement `mark NAME` of the play gives. "line N" is the moment before that line runs.
-    /// "tick N" can lie up to ten million ticks after the play's end.
-    /// Without this option a window opens a file at its start, and a search begins at its end. The statements of --do
-    /// run at once, so the line that quitting prints brings back the moment that you left.
+    /// A mark comes from a statement `mark NAME`. "line N" is the moment before that line runs. "tick N" can lie up to ten
+    /// million ticks after the play's end. By default, a window opens a file at its start, but runs --do at once, and a
+    /// search begins at the end.
     #[arg(long, value_name = "MOMENT", hide_short_help = true)]
     pub at: Option<String>,
     /// Number of servers; not with FILE.play [default: 5]

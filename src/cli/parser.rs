@@ -43,7 +43,7 @@ const WORKSHEET_WORDS: &str = "handout handouts worksheet worksheets";
 const WORKSHEET_ADVICE: &str = "`granary-tui lessons --hand-out practice 41` prints a worksheet, and \
     `granary-tui lessons --guide practice 41` its answer key; both take a lesson's number too";
 /// Options with which a teacher may ask the window for an answer key.
-const KEY_OPTIONS: [&str; 4] = ["--answers", "--answer-key", "--guide", "--key"];
+const KEY_OPTIONS: [&str; 3] = ["--answers", "--answer-key", "--key"];
 const PROBLEM_ADVICE: &str = "a problem has its own servers and seed; to choose one, type its number directly after \
     `practice`, as in `granary-tui practice 41`";
 /// Words with which a student may look for help with a task.
@@ -98,11 +98,11 @@ pub enum CliCommand {
     },
     /// Open a generated exam problem, as in `practice 41`
     ///
-    /// A problem asks five questions about one set of logs. Within a release, a number always gives the same problem.
+    /// A problem asks six questions about one set of logs. Within a release, a number always gives the same problem.
     /// The window's options may follow.
     ///
-    /// `practice 41` works wherever a play's name does: `granary-tui lessons --hand-out practice 41` prints a worksheet,
-    /// `granary-tui lessons --guide practice 41` prints its key, and `granary-tui plays practice 41` prints the play.
+    /// `practice 41` works wherever a play's name does. `granary-tui practice 41 --hand-out` prints a worksheet,
+    /// `granary-tui practice 41 --guide` prints its key, and `granary-tui plays practice 41` prints the play.
     Practice {
         /// The problem's number [default: a random one]
         number: Option<String>,
@@ -343,6 +343,9 @@ fn advice_after(error: &clap::Error, args: &[OsString]) -> Option<String> {
     match error.kind() {
         ErrorKind::MissingRequiredArgument if first == "run" => {
             Some(format!("`run` needs a play; {WINDOW_ADVICE}"))
+        }
+        ErrorKind::MissingRequiredArgument if has_any(&["--guide"]) => {
+            Some(WORKSHEET_ADVICE.to_owned())
         }
         ErrorKind::UnknownArgument if has_any(&KEY_OPTIONS) => {
             let is_other_command = first != "lessons" && CliCommand::has_subcommand(first);

@@ -1,7 +1,7 @@
 //! Practice problems and numbered lessons on the command line, and the logs on a worksheet.
 
 use crate::support::cli::{Folder, RunOutput, program, run, run_command};
-use crate::support::practice::{problem_text, questions};
+use crate::support::practice::{numbers, problem_text, problems, questions};
 use granary::play::parse_play;
 use granary::play::statement::ANSWER_LETTERS;
 use std::collections::BTreeSet;
@@ -119,7 +119,7 @@ fn a_guessed_command_says_what_to_type() {
     for (line, advice) in [
         ("problem 42", "`granary-tui practice`"),
         ("worksheet 5", "lessons --hand-out practice 41"),
-        ("practice 7 --guide", "lessons --guide practice 41"),
+        ("--guide", "lessons --guide practice 41"),
         ("practice 7 --answer-key", "lessons --guide practice 41"),
         ("practice --seed 4", "directly after `practice`"),
         ("practice --print 58", "directly after `practice`"),
@@ -148,17 +148,87 @@ fn an_unknown_option_is_not_suggested_as_a_file() {
 }
 
 #[test]
-fn a_worksheet_has_the_assumptions_and_the_logs_and_its_key_has_the_answers() {
+fn a_worksheet_has_blanks_and_only_the_needed_logs_on_two_pages() {
+    for (number, play) in problems().iter().step_by(3) {
+        let sheet = output(&format!("practice {number} --hand-out"));
+        assert!(
+            sheet.lines().count() <= 120 && sheet.lines().all(|line| line.len() <= 80),
+            "{sheet}"
+        );
+        assert!(sheet.contains("Raft paper"), "{sheet}");
+        for unwanted in ["(lesson", "the second time", "logs continue"] {
+            assert!(!sheet.contains(unwanted), "{sheet}");
+        }
+        assert_eq!(
+            (sheet.matches("Answer ___").count(), sheet.matches("[ ]").count()),
+            (5, 4),
+            "{sheet}"
+        );
+
+        let is_row =
+            |line: &&str| matches!(line.split_whitespace().nth(1), Some("follower" | "leader"));
+        let rows: Vec<_> = sheet
+            .lines()
+            .filter(|line| line.starts_with("     s"))
+            .filter(is_row)
+            .map(numbers)
+            .collect();
+        let (start, later) = rows.split_at(play.setup.presets.len());
+        let starting_log =
+            |id: u64| &start.iter().find(|row| row[0] == id).expect("it has a row")[3..];
+        let repaired = numbers(&questions(play)[2].text)[2];
+        assert!((1..=2).contains(&later.len()), "{sheet}");
+        for row in later {
+            assert_ne!(&row[3..], starting_log(row[0]), "{sheet}");
+        }
+        // The last row is a leader's. A follower's row must not show how the repair in question 3 ends.
+        if let [follower, _] = later {
+            assert_ne!(starting_log(follower[0]), starting_log(repaired), "{sheet}");
+        }
+    }
+}
+
+#[test]
+fn the_key_has_each_answer_and_the_mistakes_behind_the_wrong_ones() {
     let play = parse_play(&problem_text(305)).expect("it is a play");
-    let sheet = output("lessons --hand-out practice 305");
-    assert!(sheet.lines().all(|line| line.chars().count() <= 80), "{sheet}");
-    assert!(sheet.contains("Figure 2 of the Raft paper"), "{sheet}");
-    assert_eq!(sheet.matches("The servers at question").count(), 5, "{sheet}");
-    assert!(!sheet.contains("(lesson") && !sheet.contains("the second time"), "{sheet}");
-    let letters =
-        (1..).zip(questions(&play)).map(|(n, it)| format!("{n}{}", ANSWER_LETTERS[it.right]));
-    let key = format!("Answers: {}\n", letters.collect::<Vec<_>>().join(", "));
-    assert!(output("lessons --guide practice 305").ends_with(&key));
+    let key = output("practice 305 --guide");
+    assert_eq!(key, output("lessons --guide practice 305"));
+    let key = key.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut list = vec!["Answers:".to_owned()];
+    for (number, question) in (1..).zip(questions(&play)) {
+        let (letter, text) =
+            (ANSWER_LETTERS[question.right], &question.choices[question.right].text);
+        list.push(if number == 6 {
+            format!("6 {letter} ({text})")
+        } else {
+            format!("{number} {text}")
+        });
+        let mut replies = question.choices.iter().filter_map(|it| it.reply.as_deref());
+        assert!(replies.all(|reply| key.contains(reply)), "{key}");
+    }
+    assert!(key.ends_with(&list.join(" ")), "{key}");
+}
+
+#[cfg(unix)]
+#[test]
+fn the_manuals_recipe_makes_a_sheet_for_each_student_and_one_list_of_keys() {
+    let page = crate::support::cli::read_package_file("assets/manual/teach.md");
+    let recipe =
+        page.split("```").find(|block| block.contains("keys.txt") && block.starts_with("text"));
+    let script =
+        recipe.expect("the page has a recipe")["text".len()..].replace("granary-tui", "\"$0\"");
+    let folder = Folder::with(&[]);
+    let mut shell = crate::support::environment::clean_command("sh");
+    shell.args(["-ec", &script, env!("CARGO_BIN_EXE_granary-tui")]).current_dir(folder.path(""));
+    let ran = shell.output().expect("the shell starts");
+    assert!(ran.status.success() && ran.stderr.is_empty(), "{ran:?}");
+    let read =
+        |name: &str| std::fs::read_to_string(folder.path(name)).expect("the recipe wrote it");
+    let [first, second] = ["Ada.txt", "Ben.txt"].map(read);
+    assert!(first.starts_with("Quiz for Ada") && !first.contains("Practice"), "{first}");
+    assert!(first.lines().skip(1).ne(second.lines().skip(1)));
+    let keys = read("keys.txt");
+    assert!(keys.contains("Quiz for Ben\nAnswers:\n") && keys.lines().count() == 3 * 8, "{keys}");
 }
 
 #[test]

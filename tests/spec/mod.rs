@@ -28,6 +28,7 @@ mod network;
 mod observe;
 mod plays;
 mod practice;
+mod practice_shortcuts;
 mod prevote;
 mod reads;
 mod replication;

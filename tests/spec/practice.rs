@@ -6,53 +6,54 @@
 
 use super::plays::states_at_texts;
 use super::state::{Body, Role, Spec, place};
-use crate::support::practice::problems;
+use crate::support::effort::is_long;
+use crate::support::practice::{numbers, problems, shared_len};
+use granary::explain::logs::{Analysis, Logs};
 use granary::play::pointing::without_pointing;
-use granary::play::{Instruction, Question};
+use granary::play::{Instruction, Question, parse_play};
 use std::collections::BTreeSet;
 
-/// The choice that is right, and for each mistake the beginning of its reply and the choice that it leads to.
-struct Key {
-    right: String,
-    mistakes: Vec<(&'static str, String)>,
-}
+/// Returns the choice of a student who makes these mistakes, given the question and the states before and after it.
+type Solver = fn(&str, &Spec, &Spec, &[&str]) -> String;
 
 #[test]
 fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_names() {
+    let solvers: [Solver; 5] = [votes, append, repair, commit, loss];
     let mut mistakes_seen = BTreeSet::new();
     let mut quoted_count = 0;
     for (number, play) in problems() {
         let states = states_at_texts(play).unwrap_or_else(|why| panic!("{number}: {why:?}"));
-        let mut keys = [votes, append, repair, commit, loss].into_iter();
+        let mut kind = 0;
         for pair in states.windows(2) {
             let [(Instruction::Ask(question), before), (_, after)] = pair else { continue };
-            let key = keys.next().expect("there are five questions");
-            let key = key(&without_pointing(&question.text), before, after);
+            let text = without_pointing(&question.text);
+            let texts: BTreeSet<_> = question.choices.iter().map(|choice| &choice.text).collect();
+            assert_eq!(texts.len(), if kind == 4 { 2 } else { 4 }, "{number}: {question:?}");
+            for (index, choice) in question.choices.iter().enumerate() {
+                let mistakes = choice.reply.as_deref().map(named_mistakes).unwrap_or_default();
+                assert_eq!(mistakes.is_empty(), index == question.right, "{number}: {question:?}");
+                match solvers.get(kind) {
+                    Some(solve) => assert_eq!(
+                        *choice.text,
+                        solve(&text, before, after, &mistakes),
+                        "{number}: {mistakes:?}"
+                    ),
+                    None => check_possible_log(&text, before, &numbers(&choice.text), &mistakes),
+                }
+                mistakes_seen.extend(mistakes.into_iter().map(str::to_owned));
+            }
             quoted_count += check_quoted_entries(question, before, *number);
-            mistakes_seen.extend(check(question, &key, *number));
+            kind += 1;
         }
-        assert!(keys.next().is_none(), "{number}");
+        assert_eq!(kind, 6, "{number}");
     }
     assert!(quoted_count >= problems().len(), "{quoted_count}");
-    assert_eq!(mistakes_seen.len(), 14, "{mistakes_seen:#?}");
+    assert!(mistakes_seen.len() >= if is_long() { 40 } else { 35 }, "{mistakes_seen:#?}");
 }
 
-/// Returns the mistakes that the question uses.
-fn check(question: &Question, key: &Key, number: u64) -> Vec<&'static str> {
-    assert!(question.choices.len() >= 2, "{number}: {question:?}");
-    let mut used = Vec::new();
-    for (index, choice) in question.choices.iter().enumerate() {
-        assert_eq!(*choice.text == key.right, index == question.right, "{number}: {question:?}");
-        if index != question.right {
-            let reply = choice.reply.as_deref().unwrap_or_default();
-            let named = key.mistakes.iter().find(|(start, _)| reply.starts_with(start));
-            let (mistake, result) = named.unwrap_or_else(|| panic!("{number}: {reply}"));
-            assert_eq!(*choice.text, *result, "{number}: {question:?}");
-            assert!(reply.contains('#') && reply.contains("(lesson "), "{number}: {reply}");
-            used.push(*mistake);
-        }
-    }
-    used
+fn named_mistakes(reply: &str) -> Vec<&str> {
+    let (sentence, _) = reply.split_once(" (lesson").expect("a reply names a lesson");
+    sentence.strip_prefix("That ").expect("a reply names a mistake").split(", and ").collect()
 }
 
 /// Checks each entry that a reply quotes with its term, as in `s2's #5 has term 3`. Returns their number.
@@ -76,12 +77,7 @@ fn check_quoted_entries(question: &Question, before: &Spec, number: u64) -> usiz
     count
 }
 
-/// The numbers in a text, including those in the names of servers.
-fn numbers(text: &str) -> Vec<u64> {
-    text.split(|it: char| !it.is_ascii_digit()).filter_map(|word| word.parse().ok()).collect()
-}
-
-fn log(spec: &Spec, server: u64) -> Vec<u64> {
+pub(super) fn log(spec: &Spec, server: u64) -> Vec<u64> {
     spec.servers[&server].memory.log.iter().map(|entry| entry.term).collect()
 }
 
@@ -91,101 +87,151 @@ fn log_end(spec: &Spec, server: u64) -> (u64, u64) {
     (memory.last_term(), memory.last_index())
 }
 
-fn shared_len(left: &[u64], right: &[u64]) -> usize {
-    left.iter().zip(right).take_while(|(left, right)| left == right).count()
+fn term_list(log: &[u64]) -> String {
+    log.iter().map(u64::to_string).collect::<Vec<_>>().join(" ")
 }
 
-fn votes(question: &str, before: &Spec, after: &Spec) -> Key {
-    let [candidate, term, _, _] = numbers(question)[..] else { panic!("{question}") };
-    assert_eq!(before.servers[&candidate].term(), term);
-    let choice = |grants: &dyn Fn(u64) -> bool| {
-        let voters = before.servers.keys().filter(|id| **id != candidate && grants(**id));
-        let mut names: Vec<_> = voters.map(|id| format!("s{id}")).collect();
-        let result = if 2 * (names.len() + 1) > before.servers.len() { "wins" } else { "loses" };
-        let last = names.pop().unwrap_or("None".to_owned());
-        let list = if names.is_empty() { last } else { format!("{} and {last}", names.join(", ")) };
-        format!("{list}; s{candidate} {result}")
-    };
-    let right = choice(&|id| after.servers[&id].memory.vote == Some(candidate));
-    assert_eq!(right.ends_with("wins"), after.servers[&candidate].role == Role::Leader);
-    let end = |id| log_end(before, id);
-    let mistakes = vec![
-        ("That compares only lengths", choice(&|id| end(candidate).1 >= end(id).1)),
-        ("That demands a better log", choice(&|id| end(candidate) > end(id))),
-    ];
-    Key { right, mistakes }
-}
-
-fn append(question: &str, before: &Spec, after: &Spec) -> Key {
+fn votes(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> String {
     let stated = numbers(question);
-    let [follower, leader, term, prev, prev_term, ref sent @ .., _] = stated[..] else {
+    let [ref earlier @ .., candidate, term, _, _] = stated[..] else { panic!("{question}") };
+    assert_eq!(before.servers[&candidate].term(), term);
+    let others = before.servers.values().filter(|it| it.id != candidate);
+    for server in others.clone() {
+        let stated_vote = match earlier {
+            [rival, term, voters @ ..] if *rival == server.id || voters.contains(&server.id) => {
+                Some((*rival, *term))
+            }
+            _ => None,
+        };
+        assert_eq!(server.memory.vote.map(|vote| (vote, server.term())), stated_vote, "{question}");
+    }
+    let makes = |name| mistakes.contains(&name);
+    let grants = |id: &u64| {
+        if mistakes.is_empty() {
+            return after.servers[id].memory.vote == Some(candidate);
+        }
+        let (own, voters) = (log_end(before, candidate), log_end(before, *id));
+        let is_bound = before.servers[id].memory.vote.is_some()
+            && !makes("lets a server vote twice")
+            && (before.servers[id].term() == term || makes("keeps a vote from an old term"));
+        let lacks_entries = !log(before, candidate).starts_with(&log(before, *id));
+        if is_bound
+            || (own == voters && makes("demands a better log"))
+            || (lacks_entries && makes("demands all of a voter's entries"))
+        {
+            return false;
+        }
+        let is_up_to_date = if makes("compares lengths first") {
+            (own.1, own.0) >= (voters.1, voters.0)
+        } else {
+            own >= voters
+        };
+        is_up_to_date || (own.0 == voters.0 && makes("ignores lengths when last terms tie"))
+    };
+    let mut names: Vec<_> =
+        others.map(|it| it.id).filter(grants).map(|id| format!("s{id}")).collect();
+    let wins = 2 * (names.len() + 1) > before.servers.len();
+    assert!(!mistakes.is_empty() || wins == (after.servers[&candidate].role == Role::Leader));
+    let last = names.pop().unwrap_or("None".to_owned());
+    let list = if names.is_empty() { last } else { format!("{} and {last}", names.join(", ")) };
+    format!("{list}; s{candidate} {}", if wins { "wins" } else { "loses" })
+}
+
+fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> String {
+    let mut stated = numbers(question);
+    let stated_commits =
+        question.contains("leaderCommit").then(|| (stated.remove(7), stated.remove(2)));
+    let [follower, own_term, leader, term, prev, prev_term, ref sent @ ..] = stated[..] else {
         panic!("{question}")
     };
     let on_link = before.messages.values().filter(|it| (it.from, it.to) == (leader, follower));
     let [packet] = on_link.collect::<Vec<_>>()[..] else { panic!("{question}") };
-    let Body::Append { prev_index, prev_term: sent_prev_term, entries, .. } = &packet.body else {
+    let Body::Append { prev_index, prev_term: sent_prev_term, entries, commit: told } =
+        &packet.body
+    else {
         panic!("{question}")
     };
-    assert_eq!((packet.term, *prev_index, *sent_prev_term), (term, prev, prev_term));
+    let server = &before.servers[&follower];
+    assert_eq!(
+        (server.term(), packet.term, *prev_index, *sent_prev_term),
+        (own_term, term, prev, prev_term)
+    );
     assert!(entries.iter().map(|entry| &entry.term).eq(sent), "{question}");
+    assert!(stated_commits.is_none_or(|it| it == (*told, server.commit)), "{question}");
 
-    let choice = |verb: &str, log: &[u64]| {
-        let terms: Vec<_> = log.iter().map(u64::to_string).collect();
-        format!("It {verb}; log {}", terms.join(" "))
-    };
     let reply = after.messages.values().find(|it| (it.from, it.to) == (follower, leader));
-    let is_accepted = matches!(reply.expect("it has replied").body, Body::Ack { .. });
-    let right = choice(if is_accepted { "accepts" } else { "rejects" }, &log(after, follower));
+    let mut accepts = matches!(reply.expect("it has replied").body, Body::Ack { .. });
+    let mut new = log(after, follower);
+    let mut commit = after.servers[&follower].commit;
     let old = log(before, follower);
-    let cut = [&old[..place(prev)], sent].concat();
-    let merged = if old.starts_with(&cut) { &old } else { &cut };
-    let with_tail = [&cut, old.get(cut.len()..).unwrap_or_default()].concat();
-    let mut mistakes = vec![
-        ("That ignores prevLogTerm", choice("accepts", merged)),
-        ("That keeps a conflicting entry", choice("accepts", &old)),
-        ("That keeps entries after a conflict", choice("accepts", &with_tail)),
-        ("That cuts the log where the message ends", choice("accepts", &cut)),
-    ];
-    if question.contains("a late copy") {
-        mistakes.push(("That rejects a message for being old", choice("rejects", &old)));
+    let cut = [&old[..place(prev).min(old.len())], sent].concat();
+    let covered = prev + sent.len() as u64;
+    for mistake in mistakes {
+        match *mistake {
+            "replies without comparing terms" => {
+                accepts = server.memory.term_at(prev) == Some(prev_term);
+            }
+            "replies without checking the log" => accepts = term >= own_term,
+            "expects the log to end at prevLogIndex" => accepts &= old.len() == place(prev),
+            "rejects a leaderCommit beyond the log" => accepts &= place(*told) <= old.len(),
+            "stores the entries before the check" | "cuts the log where the message ends" => {
+                new.clone_from(&cut);
+            }
+            "deletes from a mismatch on" => new.truncate(place(prev) - 1),
+            "adds every entry at the end" => new = [&old, sent].concat(),
+            "keeps the entries after a conflict" => new = [&cut, &old[cut.len()..]].concat(),
+            "keeps a conflicting log" => new.clone_from(&old),
+            "copies leaderCommit" => commit = *told,
+            "commits all that the message brings" => commit = covered,
+            "ignores leaderCommit" => commit = server.commit,
+            "commits before the check" => commit = covered.min(*told),
+            unknown => panic!("{unknown}"),
+        }
     }
-    if old.len() > log(before, leader).len() {
-        mistakes.push(("That lets the longer log win", choice("rejects", &old)));
+    let verb = if accepts { "accepts" } else { "rejects" };
+    match stated_commits {
+        Some(_) => format!("It {verb}; commitIndex {commit}"),
+        None => format!("It {verb}; log {}", term_list(&new)),
     }
-    Key { right, mistakes }
 }
 
-fn repair(question: &str, before: &Spec, after: &Spec) -> Key {
+fn repair(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> String {
     let [leader, term, follower, _] = numbers(question)[..] else { panic!("{question}") };
     assert_eq!(
         (before.servers[&leader].role, before.servers[&leader].term()),
         (Role::Leader, term)
     );
-    let old = log(before, follower);
-    let choice = |rejections: usize, kept: usize| {
-        let deleted = match old.len() - kept {
-            0 => "none".to_owned(),
-            1 => format!("#{}", old.len()),
-            _ => format!("#{}-{}", kept + 1, old.len()),
-        };
-        format!("Rejections: {rejections}; deletes {deleted}")
-    };
+    let (old, leaders_log) = (log(before, follower), log(before, leader));
+    let shared = shared_len(&old, &leaders_log);
     // Each rejection lowers nextIndex by one, and the reply that accepts is still in flight.
     let next_index = |spec: &Spec| place(spec.servers[&leader].followers[&follower].next);
-    let rejections = next_index(before) - next_index(after);
+    let mut rejections = next_index(before) - next_index(after);
     let mut replies = after.messages.values().filter(|it| it.from == follower);
     assert!(matches!(replies.next().expect("it has replied").body, Body::Ack { .. }));
-    let leaders_log = log(before, leader);
-    let shared = shared_len(&old, &leaders_log);
-    let mut mistakes =
-        vec![("That counts one rejection per entry", choice(old.len() - shared, shared))];
-    if old.len() > leaders_log.len() {
-        mistakes.push(("That keeps the longer log", choice(rejections, old.len())));
+    let mut deleted = shared_len(&old, &log(after, follower))..old.len();
+    for mistake in mistakes {
+        match *mistake {
+            "counts back from the follower's end" => rejections = old.len() - shared,
+            "counts the accepted message too" => rejections += 1,
+            "does not count the first heartbeat" => rejections -= 1,
+            "keeps conflicting entries" => deleted.end = deleted.start,
+            "deletes only the first conflict" => deleted.end = deleted.start + 1,
+            "deletes only after the first conflict" => deleted.start += 1,
+            "deletes only what is overwritten" => deleted.end = leaders_log.len(),
+            "deletes the matching entry too" => deleted.start = shared - 1,
+            "cuts the log to the leader's length" => deleted.start = leaders_log.len(),
+            unknown => panic!("{unknown}"),
+        }
     }
-    Key { right: choice(rejections, shared_len(&old, &log(after, follower))), mistakes }
+    let deleted = match deleted.len() {
+        0 => "none".to_owned(),
+        1 => format!("#{}", deleted.end),
+        _ => format!("#{}-{}", deleted.start + 1, deleted.end),
+    };
+    format!("Rejections: {rejections}; deletes {deleted}")
 }
 
-fn commit(question: &str, before: &Spec, after: &Spec) -> Key {
+fn commit(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> String {
     let stated = numbers(question);
     let [id, term, commit, ref values @ .., follower, raised, _] = stated[..] else {
         panic!("{question}")
@@ -197,43 +243,94 @@ fn commit(question: &str, before: &Spec, after: &Spec) -> Key {
     let followers = &after.servers[&id].followers;
     assert_eq!(followers[&follower].matched, raised);
 
-    let choice = |own_copies: usize, is_any_term_enough: bool| {
-        let is_committed = |index: &u64| {
-            let copies = followers.values().filter(|it| it.matched >= *index).count();
-            leader.is_majority(copies + own_copies)
-                && (is_any_term_enough || leader.memory.term_at(*index) == Some(term))
-        };
-        let highest = (commit..=leader.memory.last_index()).rfind(is_committed);
-        format!("commitIndex {}", highest.unwrap_or(commit))
+    let mut matched: Vec<_> = followers.values().map(|it| it.matched).collect();
+    matched.sort_unstable();
+    let middle = matched.len() / 2;
+    let if_own_term = |index: u64| {
+        if leader.memory.term_at(index) == Some(term) { commit.max(index) } else { commit }
     };
-    let mistakes = vec![
-        ("That commits an old entry by counting", choice(1, true)),
-        ("That forgets the leader's own copy", choice(0, false)),
-    ];
-    Key { right: format!("commitIndex {}", after.servers[&id].commit), mistakes }
+    let index = match mistakes {
+        [] => after.servers[&id].commit,
+        ["commits an old entry by counting its copies"] => matched[middle],
+        ["forgets the leader's own copy"] => if_own_term(matched[middle - 1]),
+        ["copies the index in the reply"] => raised,
+        ["lets one follower's copy suffice"] => if_own_term(matched[matched.len() - 1]),
+        ["waits for every server"] => if_own_term(matched[0]),
+        ["does not count the reply"] => commit,
+        ["commits all that the leader has"] => leader.memory.last_index(),
+        ["counts one entry beyond each matchIndex"] => if_own_term(matched[middle] + 1),
+        ["takes matchIndex for the next index to send"] => if_own_term(matched[middle] - 1),
+        ["commits just the entries from earlier terms"] => {
+            log(before, id).partition_point(|it| *it < term) as u64
+        }
+        unknown => panic!("{unknown:?}"),
+    };
+    format!("commitIndex {index}")
 }
 
-fn loss(question: &str, before: &Spec, after: &Spec) -> Key {
-    const YES: &str = "Yes: a later leader may replace it";
-    const NO: &str = "No: every later leader has it";
+fn loss(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> String {
     let stated = numbers(question);
     let [ref named @ .., index, term] = stated[..] else { panic!("{question}") };
-    let holders = |spec: &Spec| -> Vec<u64> {
+    let holders = |spec: &Spec, index, term| -> Vec<u64> {
         let servers = spec.servers.values();
         servers.filter(|it| it.memory.term_at(index) == Some(term)).map(|it| it.id).collect()
     };
-    assert_eq!(named, holders(before));
+    assert_eq!(named, holders(before, index, term));
     assert!(2 * named.len() > before.servers.len(), "{question}");
     assert!(before.servers.values().all(|server| server.role == Role::Follower));
-    if holders(after).is_empty() {
-        let mistakes = vec![("That assumes that an entry on a majority is safe", NO.to_owned())];
-        return Key { right: YES.to_owned(), mistakes };
-    }
     // No run can show that an entry is safe, but this proves it by induction. While every log without the entry is
     // behind it, its holders refuse those logs, so every leader has it. Such a leader never deletes it, and leaves any
-    // other log either with the entry or as a prefix that ends before it.
-    let mut others = before.servers.keys().filter(|id| !named.contains(id));
-    assert!(others.all(|id| log_end(before, *id) < (term, index)), "{question}");
-    let mistakes = vec![("That assumes that an entry is safe only once all", YES.to_owned())];
-    Key { right: NO.to_owned(), mistakes }
+    // other log either with the entry or as a prefix that ends before it. The entries before it are then safe too.
+    let is_safe = |(index, term): (u64, u64)| {
+        let holders = holders(before, index, term);
+        let mut others = before.servers.keys().filter(|id| !holders.contains(id));
+        2 * holders.len() > before.servers.len()
+            && others.all(|id| log_end(before, *id) < (term, index))
+    };
+    let mut this_and_later =
+        named.iter().flat_map(|id| (1..).zip(log(before, *id)).skip(place(index) - 1));
+    let was_lost = holders(after, index, term).is_empty();
+    assert_ne!(was_lost, this_and_later.any(is_safe), "{question}");
+    let says_lost = match mistakes {
+        [] => was_lost,
+        ["assumes that an entry on a majority is safe"] => false,
+        ["assumes that any server can become leader"] => true,
+        unknown => panic!("{unknown:?}"),
+    };
+    if says_lost { "Yes: a later leader may replace it" } else { "No: every later leader has it" }
+        .to_owned()
+}
+
+/// A wrong log must have the flaw that its reply names. The specification must reach the right one.
+fn check_possible_log(question: &str, start: &Spec, choice: &[u64], mistakes: &[&str]) {
+    let [server, term_max, _] = numbers(question)[..] else { panic!("{question}") };
+    let ids = || start.servers.keys().copied();
+    let logs: Vec<_> =
+        ids().map(|id| if id == server { choice.to_vec() } else { log(start, id) }).collect();
+    let first_of = |term: &u64, log: &[u64]| log.iter().position(|it| it == term);
+    let is_confirmed = match mistakes {
+        ["lets the terms in a log decrease"] => !choice.is_sorted(),
+        ["breaks Log Matching"] => logs.iter().any(|other| {
+            other.iter().zip(choice).skip(shared_len(other, choice)).any(|(a, b)| a == b)
+        }),
+        ["begins one term at two indexes"] => logs.iter().any(|other| {
+            choice
+                .iter()
+                .any(|term| other.contains(term) && first_of(term, other) != first_of(term, choice))
+        }),
+        [] => {
+            let rows: Vec<_> = logs.iter().map(|log| term_list(log)).collect();
+            let answers =
+                Analysis::new(Logs::parse(&rows.join(" / ")).expect("they are logs")).finish();
+            let text = answers.origin_play().expect("the logs can occur") + "\nnote \"The end.\"";
+            let states = states_at_texts(&parse_play(&text).expect("it is a play"))
+                .expect("the run is legal");
+            let (_, end) = states.last().expect("the play ends with a note");
+            assert!(end.servers.values().all(|it| it.term() <= term_max), "{logs:?}");
+            assert!(!ids().any(|id| log(start, id).starts_with(choice)), "{logs:?}");
+            ids().map(|id| log(end, id)).eq(logs.iter().cloned())
+        }
+        unknown => panic!("{unknown:?}"),
+    };
+    assert!(is_confirmed, "{mistakes:?}: s{server} in {logs:?}");
 }

@@ -25,3 +25,12 @@ pub fn questions(play: &Play) -> Vec<&Arc<Question>> {
     });
     questions.collect()
 }
+
+/// The numbers in a text, including those in the names of servers.
+pub fn numbers(text: &str) -> Vec<u64> {
+    text.split(|it: char| !it.is_ascii_digit()).filter_map(|word| word.parse().ok()).collect()
+}
+
+pub fn shared_len(left: &[u64], right: &[u64]) -> usize {
+    left.iter().zip(right).take_while(|(left, right)| left == right).count()
+}

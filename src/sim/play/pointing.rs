@@ -188,3 +188,10 @@ fn split_index(text: &str) -> Option<(Index, &str)> {
     let end = text.find(|character: char| !character.is_ascii_digit()).unwrap_or(text.len());
     Some((Index(text[..end].parse().ok()?), &text[end..]))
 }
+
+/// The servers that a text points at, in a cluster of this size.
+#[doc(hidden)]
+pub fn pointed_servers(text: &str, node_count: usize) -> NodeSet {
+    let pointers = PointingText::read(text, node_count as u64).pointers;
+    pointers.iter().flat_map(|pointer| pointer.servers.iter()).collect()
+}

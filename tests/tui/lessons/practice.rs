@@ -37,7 +37,9 @@ fn read_through(play: &Play, guess: impl Fn(&Question) -> Option<usize>) {
         for (index, choice) in question.choices.iter().enumerate() {
             assert_reads(&mut window, &choice.text);
             let reply = choice.reply.as_ref().filter(|_| guess.is_none_or(|it| it == index));
-            replies.extend(reply.map(ToString::to_string));
+            // Of three replies, a page shows the first sentences, which name the mistakes and their lessons.
+            let end = if guess.is_none() && question.choices.len() == 4 { ")." } else { "\n" };
+            replies.extend(reply.and_then(|it| it.split_inclusive(end).next()).map(str::to_owned));
         }
         window.keys(
             &guess.map_or("PgDn".to_owned(), |it| ANSWER_LETTERS[it].to_lowercase().to_string()),

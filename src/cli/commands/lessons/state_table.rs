@@ -2,7 +2,7 @@
 
 use crate::cli::wrap::{HELP_COLUMNS, padded};
 use granary::cluster::{ClusterView, NodeView};
-use granary::ids::Index;
+use granary::ids::{Index, NodeSet};
 use granary::log::Entry;
 use granary::log::wire::decode_command;
 use granary::play::condition::role_word;
@@ -17,10 +17,26 @@ const INDEXES_MAX: u64 = 40;
 /// A heading, followed by one cell per server.
 type Column = Vec<String>;
 
-/// Returns the lines of the table. Columns that do not fit continue in another block below.
+/// Returns the lines of the table of all servers. An entry has its term and its command.
 pub fn lines(view: ClusterView<'_>) -> Vec<String> {
+    let nodes: Vec<_> = view.nodes().collect();
+    table(&nodes, COLUMN_GAP, &|entry| entry_text(view, entry))
+}
+
+/// Returns the lines of a narrower table of some servers. An entry has only its term.
+pub fn lines_of_terms(view: ClusterView<'_>, servers: NodeSet) -> Vec<String> {
+    let nodes: Vec<_> = view.nodes().filter(|node| servers.contains(node.id())).collect();
+    table(&nodes, " ", &|entry| entry.term.to_string())
+}
+
+/// Columns that do not fit continue in another block below.
+fn table(
+    nodes: &[NodeView<'_>],
+    gap: &str,
+    entry_text: &dyn Fn(Entry<'_>) -> String,
+) -> Vec<String> {
     let column = |heading: &str, cell: &dyn Fn(NodeView<'_>) -> String| -> Column {
-        [heading.to_owned()].into_iter().chain(view.nodes().map(cell)).collect()
+        [heading.to_owned()].into_iter().chain(nodes.iter().copied().map(cell)).collect()
     };
     let names = column("", &|node| node.id().to_string());
     let mut columns = vec![
@@ -30,25 +46,25 @@ pub fn lines(view: ClusterView<'_>) -> Vec<String> {
             if node.is_up() { node.commit_index().to_string() } else { String::new() }
         }),
     ];
-    let last = view.nodes().map(|node| node.log().last_index().0).max().unwrap_or_default();
+    let last = nodes.iter().map(|node| node.log().last_index().0).max().unwrap_or_default();
     let omitted = last.saturating_sub(INDEXES_MAX);
     if omitted > 0 {
         columns.push(column("last index", &|node| node.log().last_index().to_string()));
     }
     for index in (omitted + 1..=last).map(Index) {
-        columns.push(column(&format!("#{index}"), &|node| log_cell(view, node, index)));
+        columns.push(column(&format!("#{index}"), &|node| log_cell(node, index, entry_text)));
     }
 
     let mut lines = Vec::new();
     let first_block = vec![INDENT.to_owned(); names.len()];
-    let empty_block = with_column(&first_block, &names);
+    let empty_block = with_column(&first_block, &names, gap);
     let mut block = empty_block.clone();
     for column in &columns {
-        let wider = with_column(&block, column);
-        if wider[0].width() > usize::from(HELP_COLUMNS) + COLUMN_GAP.len() {
+        let wider = with_column(&block, column, gap);
+        if wider[0].width() > usize::from(HELP_COLUMNS) + gap.len() {
             lines.append(&mut block);
             lines.extend([String::new(), format!("{INDENT}The logs continue:")]);
-            block = with_column(&empty_block, column);
+            block = with_column(&empty_block, column, gap);
         } else {
             block = wider;
         }
@@ -60,15 +76,15 @@ pub fn lines(view: ClusterView<'_>) -> Vec<String> {
     lines.iter().map(|line| line.trim_end().to_owned()).collect()
 }
 
-fn with_column(block: &[String], column: &Column) -> Vec<String> {
+fn with_column(block: &[String], column: &Column, gap: &str) -> Vec<String> {
     let width = column.iter().map(|cell| cell.width()).max().unwrap_or_default();
     let rows = block.iter().zip(column);
-    rows.map(|(row, cell)| format!("{row}{}{COLUMN_GAP}", padded(cell, width))).collect()
+    rows.map(|(row, cell)| format!("{row}{}{gap}", padded(cell, width))).collect()
 }
 
-fn log_cell(view: ClusterView<'_>, node: NodeView<'_>, index: Index) -> String {
+fn log_cell(node: NodeView<'_>, index: Index, entry_text: &dyn Fn(Entry<'_>) -> String) -> String {
     match node.log().entry(index) {
-        Some(entry) => entry_text(view, entry),
+        Some(entry) => entry_text(entry),
         None if index < node.log().first_index() => "snapshot".to_owned(),
         None => String::new(),
     }

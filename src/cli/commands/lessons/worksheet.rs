@@ -1,16 +1,16 @@
 //! Printable worksheets for students: a play's questions without their answers, the state that each is about, and
 //! logs to fill in.
 
+use super::exam;
+use super::question::{print_blank, print_choices, print_question};
 use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
-use crate::cli::wrap::{HELP_COLUMNS, padded, paragraph};
+use crate::cli::wrap::{HELP_COLUMNS, padded};
 use anyhow::{Result, bail};
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::Index;
-use granary::play::pointing::without_pointing;
-use granary::play::statement::ANSWER_LETTERS;
-use granary::play::{Instruction, Play, Question, Statement};
+use granary::play::{Instruction, Play, Statement};
 use granary::session::Simulation;
 use granary::session::course::practice;
 use granary::session::saved::saving::shell_word;
@@ -61,11 +61,9 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let used_columns = title.chars().count() + name_field.len();
     let gap = usize::from(HELP_COLUMNS).saturating_sub(used_columns).max(NAME_GAP_MIN);
     out.line(&format!("{title}{}{name_field}", " ".repeat(gap)));
-    // A problem's summary states its assumptions, whereas another play's may give an answer away.
-    let is_problem = practice::is_problem(&play);
-    if let Some(about) = play.about.as_ref().filter(|_| is_problem) {
-        out.line("");
-        paragraph("", about, out);
+    if practice::is_problem(&play) {
+        exam::print_sheet(play, out);
+        return;
     }
     let mut simulation = Simulation::open(OpenPlay::new("", play));
     let mut number = 0;
@@ -84,11 +82,12 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
                     print_state(number, simulation.view(), out);
                 }
                 print_question(number, question, out);
+                print_choices(question, out);
+                print_blank("Because", out);
             }
             // A later `back` to this mark leads to another outcome, so ask students to predict the logs for both.
             Instruction::Mark(mark)
-                if !is_problem
-                    && has_entries(simulation.view())
+                if has_entries(simulation.view())
                     && has_second_outcome(&statements[statements_done..], mark, number > 0) =>
             {
                 print_heading(chapter.take(), out);
@@ -127,16 +126,6 @@ fn print_heading(title: Option<String>, out: &mut Output) {
         out.line("");
         out.line(&title);
     }
-}
-
-fn print_question(number: usize, question: &Question, out: &mut Output) {
-    out.line("");
-    paragraph(&format!("{number:>3}  "), &without_pointing(&question.text), out);
-    for (letter, choice) in ANSWER_LETTERS.iter().zip(&question.choices) {
-        paragraph(&format!("     [ ] {letter}  "), &choice.text, out);
-    }
-    out.line("");
-    out.line(&format!("{:_<1$}", "     Because ", usize::from(HELP_COLUMNS)));
 }
 
 /// Prints the current logs, with blanks for how they end up. Long logs leave less room for the blanks.

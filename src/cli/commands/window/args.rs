@@ -47,6 +47,9 @@ pub struct WindowArgs {
     /// Print the questions of a lecture as a sheet for students
     #[arg(long, requires = "file", conflicts_with = "frame", hide_short_help = true)]
     pub hand_out: bool,
+    /// Print the answer key to that sheet
+    #[arg(long, requires = "file", conflicts_with_all = ["frame", "hand_out", "chaos"], hide_short_help = true)]
+    pub guide: bool,
     /// Print the window's content at this moment, and open no window
     ///
     /// The output is text, in colour on a terminal or with `--color always`. If a play fails, it shows that moment, and
@@ -66,7 +69,7 @@ pub struct WindowArgs {
     #[arg(long, value_name = "FILE", group = "frame", conflicts_with_all = ["from", "logs_only"], hide_short_help = true,
         value_hint = ValueHint::FilePath)]
     pub slides: Option<PathBuf>,
-    /// Size of the printed frame, in columns and lines [default: 120x40, or 80x24 for slides]
+    /// Columns and lines of a printed frame [default: 120x40; slides: 80x24]
     #[arg(long, value_name = "WxH", default_value = "120x40", default_value_if("slides", ArgPredicate::IsPresent, "80x24"),
         value_parser = size, requires = "frame", hide_default_value = true, hide_short_help = true)]
     pub size: (u16, u16),

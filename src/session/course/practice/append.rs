@@ -1,278 +1,298 @@
-//! The second question: what does a follower reply to an `AppendEntries`, and what is in its log afterwards?
+//! The second question: does a follower accept an `AppendEntries`, and what is its log or its `commitIndex` afterwards?
 
-use super::draft::{Draft, Replication, WrongChoice};
-use super::logs::{last_shared, term_list};
-use super::random::pick;
+use super::arrival::{self, Arrival};
+use super::choices::{Choices, Mistake};
+use super::draft::{Draft, Replication};
+use super::logs::{last_shared, prefix, term_list};
+use super::random::{pick, weighted};
 use crate::raft::ids::{Index, Term};
-use crate::raft::node::RuleName;
 use crate::raft::node::event::words::entries;
 use crate::raft::rng::SeededRng;
-use crate::raft::transport::{AppendEntries, Message};
-use crate::sim::explain::logs::LogTree;
 
-/// The rules that a student may forget.
-pub(super) const RULES: [RuleName; 4] = [
-    RuleName::EntriesFollowMatch,
-    RuleName::ConflictReplaced,
-    RuleName::ConflictRemovesSuffix,
-    RuleName::TruncateOnlyOnConflict,
-];
-/// How often the wrong choice is a rejection, if a wrong belief would lead to one.
-const WRONG_REJECTION_PERCENT: u64 = 50;
+/// A choice with a longer log would not fit on one line.
+const CHOICE_ENTRIES_MAX: usize = 12;
+const REPAIR_LESSON: &str = "log-conflict-repair";
+const COMMIT_LESSON: &str = "when-is-a-write-done";
+const TERM_LESSON: &str = "a-leader-without-a-majority";
 
-/// The moment before an `AppendEntries` arrives. It is the only message in flight on its link.
-struct Arrival {
-    draft: Draft,
-    link: Replication,
-    is_late_copy: bool,
+#[derive(Clone, Copy)]
+pub(super) struct Plan {
+    /// Whether the question asks for `commitIndex` instead of the log.
+    asks_for_commit: bool,
+    effect: Effect,
 }
 
-/// What the follower has done.
-#[derive(PartialEq, Eq)]
-struct Outcome {
-    is_accepted: bool,
-    log: Vec<Term>,
+/// What the message does to the value that the question asks for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    RejectedForTerm,
+    RejectedForLog,
+    AcceptedWithChange,
+    AcceptedWithoutChange,
 }
 
-impl Outcome {
-    /// Delivers the message in `draft`.
-    fn of(draft: &mut Draft, Replication { leader, follower }: Replication) -> Self {
-        draft.deliver(leader, follower);
-        let is_accepted = draft.acknowledged(follower, leader).is_some();
-        Self { is_accepted, log: draft.log(follower) }
-    }
-
-    fn choice(&self) -> String {
-        let verb = if self.is_accepted { "accepts" } else { "rejects" };
-        format!("It {verb}; log {}", term_list(&self.log))
+impl Plan {
+    pub(super) fn draw(rng: &mut SeededRng) -> Self {
+        let effects = [
+            (18, Effect::RejectedForTerm),
+            (20, Effect::RejectedForLog),
+            (40, Effect::AcceptedWithChange),
+            (22, Effect::AcceptedWithoutChange),
+        ];
+        Self { asks_for_commit: rng.percent(30), effect: weighted(rng, &effects) }
     }
 }
 
-/// Whether the two logs are likely to make `rule` matter.
-pub(super) fn suits(tree: &LogTree, link: Replication, rule: RuleName) -> bool {
-    let [sent, own] = [link.leader, link.follower].map(|server| tree.log(server));
-    let has_conflict = !tree.has(own, sent) && !tree.has(sent, own);
-    match rule {
-        RuleName::TruncateOnlyOnConflict => true,
-        RuleName::ConflictRemovesSuffix => has_conflict && own.index > sent.index && own > sent,
-        _ => has_conflict,
-    }
-}
-
-/// Returns `None` unless `deciding_rule` matters for one of the messages that this follower gets.
+/// Returns `None` if a random run has no message on this link that suits the plan.
 pub(super) fn question(
     start: &Draft,
     link: Replication,
-    deciding_rule: RuleName,
+    plan: Plan,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
-    let arrivals = match deciding_rule {
-        RuleName::TruncateOnlyOnConflict => vec![late_copy(start, link)],
-        _ => arrivals_in_repair(start, link),
-    };
-    let arrivals = arrivals.into_iter();
-    let arrival = pick(rng, arrivals.filter(|it| it.forgetting(deciding_rule).is_some()))?;
-    // Beside two choices that accept, a rejection would always be wrong. So it is offered alone, or not at all.
-    let wrong: Vec<_> = match arrival.rejecting() {
-        Some(rejection) if rng.percent(WRONG_REJECTION_PERCENT) => vec![rejection],
-        _ => [deciding_rule]
-            .into_iter()
-            .chain(RULES)
-            .filter_map(|it| arrival.forgetting(it))
-            .collect(),
-    };
-    let right = arrival.outcome();
+    let is_stale = plan.effect == Effect::RejectedForTerm;
+    let moments = arrival::random_moments(start, link, plan.asks_for_commit, rng);
+    moments
+        .into_iter()
+        .find_map(|moment| write(&Arrival::at(moment, link, is_stale, rng), plan, rng))
+}
 
-    let mut draft = arrival.draft.clone();
-    draft.introduce(2, &arrival.introduction());
-    draft.ask(&arrival.question(), &right.choice(), wrong, rng);
-    let Replication { leader, follower } = link;
-    draft.deliver(leader, follower);
-    let accepted = if right.is_accepted { "yes" } else { "no" };
-    let condition = format!(
-        "{follower} log=[{}] and message {follower}->{leader} append-reply accepted={accepted}",
-        term_list(&right.log)
+fn write(arrival: &Arrival, plan: Plan, rng: &mut SeededRng) -> Option<Draft> {
+    let Replication { leader, follower } = arrival.link;
+    let value = |draft: &Draft| {
+        if plan.asks_for_commit {
+            commit_text(draft.server(follower).commit_index())
+        } else {
+            log_text(&draft.log(follower))
+        }
+    };
+    let right = value(&arrival.after);
+    let effect = match (arrival.is_accepted(), arrival.does_prev_match()) {
+        (false, true) => Effect::RejectedForTerm,
+        (false, false) => Effect::RejectedForLog,
+        (true, _) if right == value(&arrival.before) => Effect::AcceptedWithoutChange,
+        (true, _) => Effect::AcceptedWithChange,
+    };
+    if effect != plan.effect {
+        return None;
+    }
+    let wrong_values =
+        if plan.asks_for_commit { wrong_commits(arrival) } else { wrong_logs(arrival) };
+    let (wrong, mistake) = pick(rng, wrong_values.into_iter().filter(|(it, _)| *it != right))?;
+    let mistakes = [wrong_reply(arrival, plan)?, mistake];
+    let choices = Choices::combining(mistakes, |is_reply_wrong, is_value_wrong| {
+        let verb = if arrival.is_accepted() == is_reply_wrong { "rejects" } else { "accepts" };
+        format!("It {verb}; {}", if is_value_wrong { &wrong } else { &right })
+    });
+
+    let mut draft = arrival.before.clone();
+    let term = arrival.term();
+    draft.introduce(
+        2,
+        &format!(
+            "[{leader}] wins term {term}, and the cluster runs on. Messages may be late or lost"
+        ),
     );
-    draft.answer(&arrival.answer(&right), &condition);
+    draft.ask(&question_text(arrival, plan), choices, rng);
+    draft.deliver(leader, follower);
+    draft.answer(&answer(arrival, plan));
+    draft.expect(&format!(
+        "{follower} log=[{}] commit={} and message {follower}->{leader} append-reply accepted={}",
+        term_list(&draft.log(follower)),
+        draft.server(follower).commit_index(),
+        if arrival.is_accepted() { "yes" } else { "no" }
+    ));
     Some(draft)
 }
 
-/// Each arrival of a new leader's messages, until the follower has all its entries.
-fn arrivals_in_repair(start: &Draft, link: Replication) -> Vec<Arrival> {
-    let Replication { leader, follower } = link;
-    let mut draft = start.after_election(leader);
-    let mut arrivals = Vec::new();
-    while draft.next_message(leader, follower).is_some() {
-        arrivals.push(Arrival { draft: draft.clone(), link, is_late_copy: false });
-        draft.deliver(leader, follower);
-        draft.deliver(follower, leader);
-    }
-    arrivals
+fn log_text(log: &[Term]) -> String {
+    format!("log {}", term_list(log))
 }
 
-/// The arrival of a duplicate that a later append has overtaken.
-fn late_copy(start: &Draft, link: Replication) -> Arrival {
-    let Replication { leader, follower } = link;
-    let mut draft = start.after_election(leader);
-    draft.act("flush".to_owned());
-    draft.act(format!("submit {leader} x=1"));
-    draft.act(format!("dup {leader}->{follower}"));
-    draft.deliver(leader, follower);
-    draft.deliver(follower, leader);
-    draft.act(format!("submit {leader} x=2"));
-    draft.act(format!("deliver {leader}->{follower} last"));
-    draft.deliver(follower, leader);
-    Arrival { draft, link, is_late_copy: true }
+fn commit_text(commit_index: Index) -> String {
+    format!("commitIndex {commit_index}")
 }
 
-impl Arrival {
-    fn message(&self) -> &AppendEntries {
-        match self.draft.next_message(self.link.leader, self.link.follower) {
-            Some(Message::AppendEntries(append)) => append,
-            _ => unreachable!("a leader sends nothing but AppendEntries here"),
-        }
-    }
-
-    fn outcome(&self) -> Outcome {
-        Outcome::of(&mut self.draft.clone(), self.link)
-    }
-
-    /// The follower's last index before the message arrives.
-    fn old_last(&self) -> Index {
-        self.draft.server(self.link.follower).log().last_index()
-    }
-
-    /// The term of one of the follower's entries before the message arrives.
-    fn old_term_at(&self, index: Index) -> Term {
-        let log = self.draft.server(self.link.follower).log();
-        log.term_at(index).expect("a mistake concerns an entry that the follower has")
-    }
-
-    /// The last index that the message carries or checks.
-    fn last_covered(&self) -> Index {
-        self.message().entries.last_index().unwrap_or(self.message().prev.index)
-    }
-
-    /// The first index at which the follower's log differs from the leader's.
-    fn first_difference(&self) -> Index {
-        last_shared(&self.draft.log(self.link.leader), &self.draft.log(self.link.follower)).next()
-    }
-
-    fn introduction(&self) -> String {
-        let Replication { leader, follower } = self.link;
-        let term = self.draft.term(leader);
-        let activity = if self.is_late_copy {
-            format!("and sends [{follower}] two new entries. The network duplicates a message")
-        } else {
-            format!("and starts to bring [{follower}'s log] in line with its own")
-        };
-        format!("{leader} wins term {term}, {activity}")
-    }
-
-    fn question(&self) -> String {
-        let Replication { leader, follower } = self.link;
-        let AppendEntries { prev, entries, .. } = self.message();
-        let terms: Vec<_> = entries.iter().map(|entry| entry.term).collect();
-        let payload = match terms[..] {
-            [] => "no entries".to_owned(),
-            [term] => format!("one entry whose term is {term}"),
-            _ => format!("entries with the terms {}", term_list(&terms)),
-        };
-        let message = if self.is_late_copy { "a late copy of an" } else { "an" };
-        format!(
-            "[{follower}] gets {message} AppendEntries from {leader}, in term {}. The message has prevLogIndex {}, \
-             prevLogTerm {}, and {payload}. What does {follower} reply, and which terms are in its log then?",
-            self.draft.term(leader),
-            prev.index,
-            prev.term
+fn question_text(arrival: &Arrival, plan: Plan) -> String {
+    let Replication { leader, follower } = arrival.link;
+    let message = arrival.message();
+    let payload = match &arrival.sent_terms()[..] {
+        [] => "no entries".to_owned(),
+        [term] => format!("one entry whose term is {term}"),
+        terms => format!("entries with the terms {}", term_list(terms)),
+    };
+    let (own_commit, leader_commit, asked) = if plan.asks_for_commit {
+        (
+            format!(", with commitIndex {}", arrival.old_commit()),
+            format!("leaderCommit {}, ", message.leader_commit),
+            "what is its commitIndex",
         )
-    }
+    } else {
+        (String::new(), String::new(), "which terms are in its log")
+    };
+    format!(
+        "[{follower}] is in term {}{own_commit}. It gets an AppendEntries from {leader} with term {}, prevLogIndex {}, \
+         prevLogTerm {}, {leader_commit}and {payload}. Does it accept, and {asked} then?",
+        arrival.before.term(follower),
+        arrival.term(),
+        message.prev.index,
+        message.prev.term
+    )
+}
 
-    fn answer(&self, right: &Outcome) -> String {
-        let follower = self.link.follower;
-        let prev = self.message().prev;
-        if !right.is_accepted {
-            return format!(
-                "{follower} rejects, and keeps its log. [{follower}'s #{}] has term {}, but prevLogTerm is {}.",
-                prev.index,
-                self.old_term_at(prev.index),
-                prev.term
-            );
+/// Why the follower accepts or rejects, as a clause.
+fn reason(arrival: &Arrival) -> String {
+    let follower = arrival.link.follower;
+    let prev = arrival.message().prev;
+    let own_term = arrival.before.term(follower);
+    if arrival.term() < own_term {
+        return format!("the message's term {} is below its term {own_term}", arrival.term());
+    }
+    match arrival.before.server(follower).log().term_at(prev.index) {
+        None => format!("it has no #{}", prev.index),
+        Some(term) if term == prev.term => {
+            format!("the term is not stale, and its #{} has term {term}", prev.index)
         }
-        let kept = last_shared(&self.draft.log(follower), &right.log);
-        let effect = if kept == self.old_last() {
-            "Nothing in the message conflicts with its log, so it deletes nothing".to_owned()
-        } else {
-            format!(
-                "Its old #{} conflicted, so it deleted {}, and stored the leader's {}",
-                kept.next(),
-                entries(kept.next(), self.old_last()),
-                entries(kept.next(), self.last_covered())
-            )
-        };
-        format!(
-            "[{follower}] accepts, because its #{} has term {}. {effect}.",
-            prev.index, prev.term
-        )
-    }
-
-    /// The outcome without a rule, if that differs from the right one. A log whose terms decrease is no use, because no
-    /// student would pick it.
-    fn forgetting(&self, rule: RuleName) -> Option<WrongChoice> {
-        let wrong = Outcome::of(&mut self.draft.without(rule), self.link);
-        if wrong == self.outcome() || !wrong.log.is_sorted() {
-            return None;
+        Some(term) => {
+            format!("its #{} has term {term}, but prevLogTerm is {}", prev.index, prev.term)
         }
-        let follower = self.link.follower;
-        let prev = self.message().prev;
-        let conflict = self.first_difference();
-        let beyond_message = || entries(self.last_covered().next(), self.old_last());
-        let reply = match rule {
-            RuleName::EntriesFollowMatch => format!(
-                "That ignores prevLogTerm. {follower}'s #{} must have term {}, but it has term {}",
-                prev.index,
-                prev.term,
-                self.old_term_at(prev.index)
-            ),
-            RuleName::ConflictReplaced => format!(
-                "That keeps a conflicting entry. {follower}'s #{conflict} is from term {}, unlike the leader's, so it is replaced",
-                self.old_term_at(conflict)
-            ),
-            RuleName::ConflictRemovesSuffix => format!(
-                "That keeps entries after a conflict. {follower}'s #{conflict} conflicts, so {} must go too",
-                beyond_message()
-            ),
-            _ => format!(
-                "That cuts the log where the message ends. Only a conflict deletes entries, so {follower} keeps {}",
-                beyond_message()
-            ),
-        };
-        let lesson = match rule {
-            RuleName::TruncateOnlyOnConflict => "lessons/late-messages",
-            _ => "lessons/log-conflict-repair",
-        };
-        Some(WrongChoice { text: wrong.choice(), reply, lesson })
     }
+}
 
-    /// The belief that a follower rejects a message that it has seen before, or a leader with a shorter log. Without this
-    /// choice, a rejection would be right whenever it is offered.
-    fn rejecting(&self) -> Option<WrongChoice> {
-        let Replication { leader, follower } = self.link;
-        let log = self.draft.log(follower);
-        let (belief, lesson) = if self.is_late_copy {
-            ("That rejects a message for being old", "lessons/late-messages")
-        } else if log.len() > self.draft.log(leader).len() {
-            ("That lets the longer log win", "lessons/figure-7")
+fn answer(arrival: &Arrival, plan: Plan) -> String {
+    let follower = arrival.link.follower;
+    if !arrival.is_accepted() {
+        let value = if plan.asks_for_commit { "commitIndex" } else { "log" };
+        return format!(
+            "[{follower}] rejects, because {}. Its {value} does not change.",
+            reason(arrival)
+        );
+    }
+    let effect =
+        if plan.asks_for_commit { effect_on_commit(arrival) } else { effect_on_log(arrival) };
+    format!("[{follower}] accepts, because {}. {effect}.", reason(arrival))
+}
+
+fn effect_on_log(arrival: &Arrival) -> String {
+    let follower = arrival.link.follower;
+    let [old, new] = [&arrival.before, &arrival.after].map(|it| it.log(follower));
+    if old == new {
+        return "Nothing in the message is new or conflicts, so the log does not change".to_owned();
+    }
+    let first = last_shared(&old, &new).next();
+    let stored = entries(first, arrival.last_covered());
+    if first > arrival.old_last() {
+        return format!("Nothing conflicts, and {follower} adds only the missing {stored}");
+    }
+    let deleted = entries(first, arrival.old_last());
+    format!(
+        "{follower}'s old #{first} conflicts, so it deletes {deleted}, and stores the leader's {stored}"
+    )
+}
+
+fn effect_on_commit(arrival: &Arrival) -> String {
+    let follower = arrival.link.follower;
+    let new = arrival.after.server(follower).commit_index();
+    let leader_commit = arrival.message().leader_commit;
+    if new == arrival.old_commit() {
+        return format!("{follower}'s commitIndex stays {new}, because leaderCommit is not higher");
+    }
+    format!(
+        "{follower}'s commitIndex becomes {new}, the lower of leaderCommit {leader_commit} and the message's last index, {}",
+        arrival.last_covered()
+    )
+}
+
+/// A mistake that gives the opposite reply.
+fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
+    let message = arrival.message();
+    let (name, lesson) = if plan.effect == Effect::RejectedForTerm {
+        ("replies without comparing terms", TERM_LESSON)
+    } else if plan.effect == Effect::RejectedForLog {
+        ("replies without checking the log", REPAIR_LESSON)
+    } else if arrival.old_last() > message.prev.index {
+        ("expects the log to end at prevLogIndex", REPAIR_LESSON)
+    } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {
+        ("rejects a leaderCommit beyond the log", COMMIT_LESSON)
+    } else {
+        return None;
+    };
+    Some(Mistake::new(name, lesson, verdict(arrival)))
+}
+
+fn verdict(arrival: &Arrival) -> String {
+    let verb = if arrival.is_accepted() { "accepts" } else { "rejects" };
+    format!("{} {verb}, because {}", arrival.link.follower, reason(arrival))
+}
+
+/// The logs that mistakes lead to. Some of them may equal the right one.
+fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
+    let old = arrival.before.log(arrival.link.follower);
+    let new = arrival.after.log(arrival.link.follower);
+    let prev = arrival.message().prev.index;
+    let sent = arrival.sent_terms();
+    let cut = [prefix(&old, prev), &sent].concat();
+    let mut logs = Vec::new();
+    if arrival.is_accepted() {
+        logs.push(([&old[..], &sent].concat(), "adds every entry at the end", REPAIR_LESSON));
+        if new.starts_with(&old) {
+            logs.push((cut, "cuts the log where the message ends", "late-messages"));
         } else {
-            return None;
-        };
-        let prev_index = self.message().prev.index;
-        self.outcome().is_accepted.then(|| WrongChoice {
-            text: Outcome { is_accepted: false, log }.choice(),
-            reply: format!(
-                "{belief}. But {follower}'s #{prev_index} matches prevLogTerm, so it accepts"
-            ),
-            lesson,
+            let with_tail = [&cut, old.get(cut.len()..).unwrap_or_default()].concat();
+            logs.push((with_tail, "keeps the entries after a conflict", REPAIR_LESSON));
+            logs.push((old, "keeps a conflicting log", REPAIR_LESSON));
+        }
+    } else {
+        if !old.starts_with(&cut) {
+            logs.push((cut, "stores the entries before the check", REPAIR_LESSON));
+        }
+        if !arrival.does_prev_match() {
+            logs.push((
+                prefix(&old, prev.prev()).to_vec(),
+                "deletes from a mismatch on",
+                REPAIR_LESSON,
+            ));
+        }
+    }
+    let refutation = if arrival.is_accepted() {
+        effect_on_log(arrival)
+    } else {
+        "In Figure 2, a rejected message changes no entry".to_owned()
+    };
+    // No student would pick a log whose terms decrease.
+    logs.retain(|(log, ..)| log.is_sorted() && log.len() <= CHOICE_ENTRIES_MAX);
+    let logs = logs.into_iter();
+    logs.map(|(log, name, lesson)| (log_text(&log), Mistake::new(name, lesson, refutation.clone())))
+        .collect()
+}
+
+/// The values of `commitIndex` that mistakes lead to. Some of them may equal the right one.
+fn wrong_commits(arrival: &Arrival) -> Vec<(String, Mistake)> {
+    let old = arrival.old_commit();
+    let leader_commit = arrival.message().leader_commit;
+    let covered = arrival.last_covered();
+    // Figure 2 does not define "the last new entry" for a message that brings none.
+    let has_new_entry = prefix(&arrival.before.log(arrival.link.follower), covered)
+        != prefix(&arrival.before.log(arrival.link.leader), covered);
+    let is_ambiguous = leader_commit > old && !has_new_entry;
+    if leader_commit == Index::ZERO || is_ambiguous {
+        return Vec::new();
+    }
+    let (values, refutation) = if arrival.is_accepted() {
+        let values = vec![
+            (leader_commit, "copies leaderCommit"),
+            (covered.max(old), "commits all that the message brings"),
+            (old, "ignores leaderCommit"),
+        ];
+        (values, effect_on_commit(arrival))
+    } else {
+        let values = vec![(leader_commit.min(covered).max(old), "commits before the check")];
+        (values, "A rejected message commits nothing".to_owned())
+    };
+    let values = values.into_iter();
+    values
+        .map(|(value, name)| {
+            (commit_text(value), Mistake::new(name, COMMIT_LESSON, refutation.clone()))
         })
-    }
+        .collect()
 }

@@ -1,176 +1,290 @@
 //! The fourth question: given the values of `matchIndex`, what is the leader's `commitIndex` after a reply?
 
-use super::draft::{Draft, WrongChoice};
-use super::random::pick;
-use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::node::event::words::entries;
-use crate::raft::node::{RuleName, Rules, Tally};
+use super::choices::{Choices, Mistake, WRONG_CHOICES};
+use super::draft::{Draft, Replication};
+use super::random::{pick, shuffled, weighted};
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::node::{Rules, Tally};
 use crate::raft::rng::SeededRng;
 use crate::raft::text::join_with;
-use crate::sim::cluster::NodeView;
 
-/// The most entries that the leader appends, and how often it appends one while a reply is in flight.
-const WRITES_MAX: u64 = 3;
-const WRITE_PERCENT: u64 = 15;
-/// How many random orders are tried.
-const ORDERS_MAX: usize = 8;
+/// The most entries that the leader appends. With more, the logs would not fit 80 columns.
+const WRITES_MAX: u64 = 5;
+/// How many random runs are tried.
+const RUNS_MAX: usize = 100;
 
-/// The moment before a leader gets a reply that acknowledges entries.
-struct Reply {
-    draft: Draft,
-    leader: NodeId,
-    follower: NodeId,
-    acknowledged: Index,
+#[derive(Clone, Copy)]
+pub(super) struct Plan {
+    effect: Effect,
+    /// How many wrong choices are below the right one.
+    lower_choices: usize,
 }
 
-/// Returns `None` if no random order of replies suits the question.
+/// What the reply does to `commitIndex`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    /// It stays, although a majority has a later entry, because that is from an earlier term.
+    HeldByTerm,
+    /// It stays, because no later entry is on a majority.
+    HeldByCopies,
+    RisesToReply,
+    RisesBelowReply,
+}
+
+impl Plan {
+    pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> Self {
+        // With three servers, the leader and any one follower are a majority.
+        let below_reply = if servers > 3 { 12 } else { 0 };
+        let (effect, lower_choices) = weighted(
+            rng,
+            &[
+                (22, (Effect::HeldByTerm, 0)),
+                (below_reply / 2, (Effect::HeldByCopies, 0)),
+                (10, (Effect::HeldByCopies, 1)),
+                (below_reply, (Effect::RisesBelowReply, 1)),
+                (below_reply, (Effect::RisesBelowReply, 2)),
+                (14, (Effect::RisesToReply, 2)),
+                (20, (Effect::RisesToReply, 3)),
+            ],
+        );
+        Self { effect, lower_choices }
+    }
+}
+
+/// Returns `None` if no random run suits the plan.
 pub(super) fn question(
     start: &Draft,
     leader: NodeId,
-    does_commit_advance: bool,
+    plan: Plan,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
-    let elected = start.after_election(leader);
-    (0..ORDERS_MAX).find_map(|_| try_order(elected.clone(), leader, does_commit_advance, rng))
+    let mut elected = start.after_election(leader);
+    let mut wins = format!("[{leader}] wins term {}", elected.term(leader));
+    if rng.percent(40) {
+        commit_and_lead_again(&mut elected, leader, rng);
+        wins = format!("{wins} and later term {}", elected.term(leader));
+    }
+    (0..RUNS_MAX).find_map(|_| {
+        let reply = Reply::after_random_run(elected.clone(), leader, rng);
+        let choices = reply.choices(plan, rng)?;
+        let follower = reply.follower;
+        let mut draft = reply.before.clone();
+        draft.introduce(4, &format!("{wins}, and the cluster runs on"));
+        draft.ask(&reply.question(), choices, rng);
+        draft.deliver(follower, leader);
+        draft.answer(&reply.answer());
+        draft.expect(&format!(
+            "{leader} match.{follower}={} commit={}",
+            reply.acknowledged(),
+            reply.new_commit()
+        ));
+        Some(draft)
+    })
 }
 
-/// Lets a new leader append and replicate in a random order, up to a reply that a mistake would misjudge. That reply commits
-/// an entry if `does_commit_advance`, and otherwise puts an entry from an earlier term on a majority. Returns `None` if
-/// no such reply comes.
-fn try_order(
-    mut draft: Draft,
+/// Gives the leader a `commitIndex` above zero, and an uncommitted entry from an earlier term.
+fn commit_and_lead_again(draft: &mut Draft, leader: NodeId, rng: &mut SeededRng) {
+    draft.write(leader);
+    draft.act("flush".to_owned());
+    draft.write(leader);
+    let rival = pick(rng, draft.others(leader)).expect("there are other servers");
+    draft.act(format!("elect {rival}; deliver {rival}->{leader}"));
+    draft.drop_messages();
+    *draft = draft.after_election(leader);
+}
+
+/// The arrival of a reply that acknowledges entries.
+struct Reply {
     leader: NodeId,
-    does_commit_advance: bool,
-    rng: &mut SeededRng,
-) -> Option<Draft> {
-    let first_own = draft.server(leader).log().last_index().next();
-    let mut writes = 0;
-    loop {
-        let servers = draft.view().nodes().map(NodeView::id);
-        let waiting = servers.filter(|it| draft.next_message(leader, *it).is_some());
-        let follower = pick(rng, waiting)?;
-        draft.deliver(leader, follower);
-        // Writes that come at different moments make the values of matchIndex differ.
-        if writes < WRITES_MAX && rng.percent(WRITE_PERCENT) {
-            writes += 1;
-            draft.act(format!("submit {leader} x={writes}"));
-        }
-        if let Some(acknowledged) = draft.acknowledged(follower, leader)
-            && acknowledged > draft.server(leader).match_index(follower)
-        {
-            let reply = Reply { draft: draft.clone(), leader, follower, acknowledged };
-            let wrong = if does_commit_advance {
-                reply.forgetting_own_copy()
-            } else {
-                reply.counting_old_entries()
-            };
-            if let Some(wrong) = wrong {
-                // A leader without an entry from its own term would give the answer away.
-                return (writes > 0).then(|| reply.write(first_own, wrong, rng));
-            }
-        }
-        draft.deliver(follower, leader);
-    }
+    follower: NodeId,
+    before: Draft,
+    after: Draft,
 }
 
 impl Reply {
-    fn commit_index_after(&self, mut draft: Draft) -> Index {
-        draft.deliver(self.follower, self.leader);
-        draft.server(self.leader).commit_index()
+    /// Lets a new leader append entries. Each follower catches up after a random number of them, or never.
+    fn after_random_run(mut before: Draft, leader: NodeId, rng: &mut SeededRng) -> Self {
+        let writes = rng.range(2..=WRITES_MAX - before.write_count());
+        let followers = shuffled(rng, before.others(leader));
+        let follower = followers[0];
+        let turn_of = |it| rng.range(0..=writes + if it == follower { 0 } else { 2 });
+        let turns: Vec<_> = followers.iter().copied().map(turn_of).collect();
+        for turn in 0..=writes {
+            if turn > 0 {
+                before.write(leader);
+            }
+            for (&other, _) in followers.iter().zip(&turns).filter(|(_, it)| **it == turn) {
+                before.send_until_accepted(Replication { leader, follower: other });
+                if other != follower {
+                    before.deliver(other, leader);
+                }
+            }
+            if followers.iter().any(|it| before.next_message(leader, *it).is_some()) {
+                before.act(format!("drop {leader}->* all"));
+            }
+        }
+        let mut after = before.clone();
+        after.deliver(follower, leader);
+        Self { leader, follower, before, after }
     }
 
-    fn followers(&self) -> impl Iterator<Item = NodeId> {
-        self.draft.view().nodes().map(NodeView::id).filter(|it| *it != self.leader)
+    fn acknowledged(&self) -> Index {
+        self.after.server(self.leader).match_index(self.follower)
     }
 
-    /// The followers that the leader knows to have an entry, once the reply has arrived.
-    fn followers_with(&self, index: Index) -> NodeSet {
-        let leader = self.draft.server(self.leader);
-        let match_index =
-            |it| if it == self.follower { self.acknowledged } else { leader.match_index(it) };
-        self.followers().filter(|it| match_index(*it) >= index).collect()
+    fn old_commit(&self) -> Index {
+        self.before.server(self.leader).commit_index()
     }
 
-    /// The highest index that a majority has once the reply has arrived. `others` count as having every entry.
-    fn highest_on_majority(&self, others: NodeSet) -> Index {
-        let leader = self.draft.server(self.leader);
-        let tally = Tally::for_members(self.leader, leader.members(), Rules::ALL);
-        let mut indexes = (0..=leader.log().last_index().0).rev().map(Index);
-        indexes
-            .find(|it| tally.of(self.followers_with(*it).union(others)).is_enough())
-            .unwrap_or_default()
+    fn new_commit(&self) -> Index {
+        self.after.server(self.leader).commit_index()
     }
 
-    /// The commit index without `commit-own-term-only`, if that differs from the right one.
-    fn counting_old_entries(&self) -> Option<WrongChoice> {
-        let wrong = self.commit_index_after(self.draft.without(RuleName::CommitOwnTermOnly));
-        let term = self.draft.server(self.leader).log().term_at(wrong)?;
-        (wrong != self.commit_index_after(self.draft.clone())).then(|| WrongChoice {
-            text: choice(wrong),
-            reply: format!(
-                "That commits an old entry by counting its copies. #{wrong} is from term {term}, but {} leads term {}",
-                self.leader,
-                self.draft.term(self.leader)
+    /// The servers that the leader knows to have an entry once the reply has arrived, including itself.
+    fn copies(&self, index: Index) -> usize {
+        let leader = self.after.server(self.leader);
+        self.after.others(self.leader).filter(|it| leader.match_index(*it) >= index).count() + 1
+    }
+
+    fn copies_needed(&self) -> usize {
+        Tally::for_members(self.leader, self.after.server(self.leader).members(), Rules::ALL)
+            .needed()
+    }
+
+    /// The highest index that has this many copies.
+    fn highest_with(&self, copies: usize) -> Index {
+        let mut indexes = (0..=self.after.last_index(self.leader).0).rev().map(Index);
+        indexes.find(|it| self.copies(*it) >= copies).unwrap_or_default()
+    }
+
+    fn is_from_own_term(&self, index: Index) -> bool {
+        self.after.server(self.leader).log().term_at(index) == Some(self.after.term(self.leader))
+    }
+
+    fn effect(&self) -> Effect {
+        let new = self.new_commit();
+        match new > self.old_commit() {
+            true if new == self.acknowledged() => Effect::RisesToReply,
+            true => Effect::RisesBelowReply,
+            false if self.highest_with(self.copies_needed()) > new => Effect::HeldByTerm,
+            false => Effect::HeldByCopies,
+        }
+    }
+
+    /// The values that mistakes lead to, with the most common mistakes first. Some values may be equal, or right.
+    fn mistaken_values(&self) -> Vec<(Index, &'static str)> {
+        let old = self.old_commit();
+        let majority = self.copies_needed();
+        let on_majority = self.highest_with(majority);
+        let committing = |index| if self.is_from_own_term(index) { old.max(index) } else { old };
+        let last = self.after.last_index(self.leader);
+        let last_inherited = self.after.server(self.leader).log().first_of_run(last).prev();
+        vec![
+            (old.max(on_majority), "commits an old entry by counting its copies"),
+            (committing(self.highest_with(majority + 1)), "forgets the leader's own copy"),
+            (self.acknowledged(), "copies the index in the reply"),
+            (committing(self.highest_with(2)), "lets one follower's copy suffice"),
+            (
+                committing(self.highest_with(self.after.view().node_count())),
+                "waits for every server",
             ),
-            lesson: "lessons/figure-8",
-        })
+            (old, "does not count the reply"),
+            (last, "commits all that the leader has"),
+            (committing(on_majority.next()), "counts one entry beyond each matchIndex"),
+            (committing(on_majority.prev()), "takes matchIndex for the next index to send"),
+            (old.max(last_inherited), "commits just the entries from earlier terms"),
+        ]
     }
 
-    /// The choice of a student who does not count the leader's copy. Returns `None` unless that student would commit
-    /// nothing, whereas the leader does. Without this mistake, the lower choice would always be right.
-    fn forgetting_own_copy(&self) -> Option<WrongChoice> {
-        let old = self.draft.server(self.leader).commit_index();
-        let right = self.commit_index_after(self.draft.clone());
-        let on_followers = self.highest_on_majority(NodeSet::EMPTY);
-        let term = self.draft.server(self.leader).log().term_at(on_followers)?;
-        let would_commit = on_followers > old && term == self.draft.term(self.leader);
-        (right > old && !would_commit).then(|| WrongChoice {
-            text: choice(old),
-            reply: format!(
-                "That forgets the leader's own copy. Counting {} itself, a majority has #{right}",
-                self.leader
-            ),
-            lesson: "lessons/when-is-a-write-done",
-        })
+    fn choices(&self, plan: Plan, rng: &mut SeededRng) -> Option<Choices> {
+        let right = self.new_commit();
+        // The highest matchIndex in the question is right whenever commitIndex rises below the reply, which is often enough.
+        let leader = self.before.server(self.leader);
+        let highest_stated = self.before.others(self.leader).map(|it| leader.match_index(it)).max();
+        let is_too_plain = highest_stated == Some(right) && plan.effect != Effect::RisesBelowReply;
+        if self.effect() != plan.effect || (is_too_plain && rng.percent(90)) {
+            return None;
+        }
+        let mut values = self.mistaken_values();
+        values.sort_by_key(|(value, _)| *value);
+        values.dedup_by_key(|(value, _)| *value);
+        let mut values = shuffled(rng, values);
+        // These three are offered even if they are wrong, or else offering them would show that they are right.
+        let obvious =
+            [self.old_commit(), self.acknowledged(), self.highest_with(self.copies_needed())];
+        values.sort_by_key(|(value, _)| !obvious.contains(value));
+        let lower = values.iter().filter(|(value, _)| *value < right).take(plan.lower_choices);
+        let higher = values.iter().filter(|(value, _)| *value > right);
+        let wrong = lower.chain(higher.take(WRONG_CHOICES - plan.lower_choices));
+        let wrong: Vec<_> =
+            wrong.map(|&(value, name)| (choice(value), self.mistake(value, name))).collect();
+        (wrong.len() == WRONG_CHOICES).then(|| Choices::new(&choice(right), wrong))
     }
 
-    /// Writes the question and its answer. `first_own` is the index of the leader's first entry from its own term.
-    fn write(&self, first_own: Index, wrong: WrongChoice, rng: &mut SeededRng) -> Draft {
-        let Self { leader, follower, acknowledged, .. } = *self;
-        let server = self.draft.server(leader);
-        let term = self.draft.term(leader);
-        let old = server.commit_index();
-        let right = self.commit_index_after(self.draft.clone());
-        let mut draft = self.draft.clone();
-        let actions = format!(
-            "[{leader}] wins term {term}, appends {}, and exchanges some messages with its followers",
-            entries(first_own, server.log().last_index())
-        );
-        draft.introduce(4, &actions);
-        let values = self.followers().map(|it| format!("{} for {it}", server.match_index(it)));
-        let question = format!(
-            "[{leader}] leads term {term}, and its commitIndex is {old}. Its matchIndex is {}. A reply from {follower} is in \
-             flight, and confirms the entries up to #{acknowledged}. What is {leader}'s commitIndex directly after that \
-             reply arrives?",
-            join_with("and", values)
-        );
-        draft.ask(&question, &choice(right), [wrong], rng);
-
-        draft.deliver(follower, leader);
-        let itself = NodeSet::from_iter([leader]);
-        let on_majority = self.highest_on_majority(itself);
-        let fact = format!(
-            "By matchIndex, [{leader}'s #{on_majority}] is now on {} of {} servers, counting {leader}",
-            self.followers_with(on_majority).union(itself).len(),
-            draft.view().node_count()
-        );
-        let answer = if right > old {
-            format!("{fact}. It is from {leader}'s own term, so commitIndex rises to {right}.")
+    fn mistake(&self, value: Index, name: &'static str) -> Mistake {
+        let leader = self.leader;
+        let (old, right) = (self.old_commit(), self.new_commit());
+        let refutation = if value < old {
+            format!("#{old} is already committed, and commitIndex never falls")
+        } else if value < right {
+            format!("{}, and is from {leader}'s own term", self.copies_text(right))
+        } else if self.copies(value) < self.copies_needed() {
+            format!("{}, which is no majority", self.copies_text(value))
         } else {
-            format!("{fact}. But it is from an earlier term, so commitIndex stays {right}.")
+            let term = self.after.server(leader).log().term_at(value).unwrap_or_default();
+            let own = self.after.term(leader);
+            let refutation =
+                format!("{leader}'s #{value} is from term {term}, but {leader} leads term {own}");
+            return Mistake::new(name, "figure-8", refutation);
         };
-        draft.answer(&answer, &format!("{leader} match.{follower}={acknowledged} commit={right}"));
-        draft
+        Mistake::new(name, "when-is-a-write-done", refutation)
+    }
+
+    fn copies_text(&self, index: Index) -> String {
+        let servers = self.after.view().node_count();
+        format!(
+            "Counting {}, #{index} is on {} of {servers} servers by matchIndex",
+            self.leader,
+            self.copies(index)
+        )
+    }
+
+    fn question(&self) -> String {
+        let Self { leader, follower, before, .. } = self;
+        let server = before.server(*leader);
+        let values =
+            before.others(*leader).map(|it| format!("{} for {it}", server.match_index(it)));
+        format!(
+            "[{leader}] leads term {}, and its commitIndex is {}. Its matchIndex is {}. A reply from {follower} is in \
+             flight, and confirms the entries up to #{}. What is {leader}'s commitIndex directly after that reply arrives?",
+            before.term(*leader),
+            self.old_commit(),
+            join_with("and", values),
+            self.acknowledged()
+        )
+    }
+
+    fn answer(&self) -> String {
+        let leader = self.leader;
+        let right = self.new_commit();
+        let on_majority = self.highest_with(self.copies_needed());
+        let highest = format!(
+            "By matchIndex, [{leader}'s #{on_majority}] is the last entry on a majority, counting {leader}"
+        );
+        match self.effect() {
+            Effect::HeldByTerm => {
+                format!("{highest}. But it is from an earlier term, so commitIndex stays {right}.")
+            }
+            Effect::HeldByCopies => format!(
+                "{}. That is no majority, so the commitIndex of [{leader}] stays {right}.",
+                self.copies_text(right.next())
+            ),
+            Effect::RisesToReply | Effect::RisesBelowReply => {
+                format!(
+                    "{highest}. It is from {leader}'s own term, so commitIndex rises to {right}."
+                )
+            }
+        }
     }
 }
 

@@ -1,23 +1,19 @@
 //! A [`Draft`]: the statements of one question, and the cluster after them.
 
-use super::random::shuffle;
+use super::choices::Choices;
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::node::RuleName;
 use crate::raft::rng::SeededRng;
 use crate::raft::text::in_quotes;
 use crate::raft::transport::{AppendOutcome, Message};
-use crate::session::course::shipped::lesson_number;
 use crate::sim::cluster::{Cluster, ClusterView, EventBuffer, NodeView};
 use crate::sim::play::{NamesInUse, Run, parse_line, parse_play};
-
-/// A page with the replies to more wrong choices would not fit 80x24.
-const WRONG_CHOICES_MAX: usize = 2;
 
 /// A question that is being written. A clone can run on to find an answer, without changing the original.
 #[derive(Clone)]
 pub(super) struct Draft {
     lines: Vec<String>,
     run: Run,
+    write_count: u64,
 }
 
 /// A server that wins the next election, and the follower that a question is about.
@@ -27,20 +23,11 @@ pub(super) struct Replication {
     pub(super) follower: NodeId,
 }
 
-/// The choice that a known mistake leads to.
-pub(super) struct WrongChoice {
-    pub(super) text: String,
-    /// Names the mistake, and the entries that decide the question. It has no final full stop.
-    pub(super) reply: String,
-    /// The name of the lesson that explains it.
-    pub(super) lesson: &'static str,
-}
-
 impl Draft {
     /// Starts on the cluster that a play's header describes.
     pub(super) fn new(header: &[String]) -> Self {
         let play = parse_play(&header.join("\n")).expect("a generated header is well formed");
-        Self { lines: Vec::new(), run: Run::from_cluster(Cluster::new(play.setup)) }
+        Self { lines: Vec::new(), run: Run::from_cluster(Cluster::new(play.setup)), write_count: 0 }
     }
 
     pub(super) fn into_lines(self) -> Vec<String> {
@@ -64,10 +51,24 @@ impl Draft {
         self.server(server).log().iter().map(|entry| entry.term).collect()
     }
 
+    pub(super) fn last_index(&self, server: NodeId) -> Index {
+        self.server(server).log().last_index()
+    }
+
+    /// All servers but this one.
+    pub(super) fn others(&self, server: NodeId) -> impl Iterator<Item = NodeId> {
+        self.view().nodes().map(NodeView::id).filter(move |it| *it != server)
+    }
+
+    /// The messages in flight on a link, oldest first.
+    pub(super) fn messages(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = &Message> {
+        let envelopes = self.view().messages_in_flight().map(|flight| &flight.envelope);
+        envelopes.filter(move |it| (it.from, it.to) == (from, to)).map(|it| &it.message)
+    }
+
     /// The message that `deliver from->to` would deliver.
     pub(super) fn next_message(&self, from: NodeId, to: NodeId) -> Option<&Message> {
-        let mut envelopes = self.view().messages_in_flight().map(|flight| &flight.envelope);
-        envelopes.find(|it| (it.from, it.to) == (from, to)).map(|it| &it.message)
+        self.messages(from, to).next()
     }
 
     /// The index that a follower's next reply acknowledges, or `None` if that reply is a rejection.
@@ -95,6 +96,36 @@ impl Draft {
         self.act(format!("deliver {from}->{to}"));
     }
 
+    pub(super) fn drop_messages(&mut self) {
+        self.act("drop *->* all".to_owned());
+    }
+
+    /// Submits `x=1`, then `x=2`, and so on.
+    pub(super) fn write(&mut self, leader: NodeId) {
+        self.write_count += 1;
+        self.act(format!("submit {leader} x={}", self.write_count));
+    }
+
+    pub(super) fn write_count(&self) -> u64 {
+        self.write_count
+    }
+
+    /// Delivers messages on a link until the follower accepts one, and leaves that reply in flight. Returns the number of
+    /// rejections.
+    pub(super) fn send_until_accepted(
+        &mut self,
+        Replication { leader, follower }: Replication,
+    ) -> u64 {
+        let mut rejections = 0;
+        self.deliver(leader, follower);
+        while self.acknowledged(follower, leader).is_none() {
+            rejections += 1;
+            self.deliver(follower, leader);
+            self.deliver(leader, follower);
+        }
+        rejections
+    }
+
     /// Delivers a candidate's requests, and then the replies.
     pub(super) fn count_votes(&mut self, candidate: NodeId) {
         self.act(format!("deliver {candidate}->* vote all"));
@@ -115,13 +146,6 @@ impl Draft {
         self.act("reset counters".to_owned());
     }
 
-    /// Returns a copy whose servers have forgotten a rule.
-    pub(super) fn without(&self, rule: RuleName) -> Self {
-        let mut copy = self.clone();
-        copy.act(format!("break {rule}"));
-        copy
-    }
-
     /// Writes a page before all actions, which announces them. If that page came after the actions, the panes would
     /// show which appends are going to be rejected, and keep showing that beside the question.
     pub(super) fn introduce(&mut self, number: u8, actions: &str) {
@@ -129,32 +153,18 @@ impl Draft {
         self.lines.insert(0, format!("note {}", in_quotes(&text)));
     }
 
-    /// Writes a question, with its choices in a random order. If there are too many wrong ones, the first are used.
-    pub(super) fn ask(
-        &mut self,
-        question: &str,
-        right: &str,
-        wrong: impl IntoIterator<Item = WrongChoice>,
-        rng: &mut SeededRng,
-    ) {
-        let mut texts = vec![right.to_owned()];
-        let mut choices = vec![format!("*{}", in_quotes(right))];
-        for WrongChoice { text, reply, lesson } in wrong {
-            if texts.len() <= WRONG_CHOICES_MAX && !texts.contains(&text) {
-                let lesson = lesson_number(lesson).expect("a reply names a lesson that exists");
-                let reply = format!("{reply} (lesson {lesson}).");
-                choices.push(format!("{} {}", in_quotes(&text), in_quotes(&reply)));
-                texts.push(text);
-            }
-        }
-        shuffle(rng, &mut choices);
+    /// Writes a question, with its choices in a random order.
+    pub(super) fn ask(&mut self, question: &str, choices: Choices, rng: &mut SeededRng) {
         self.lines.push(format!("ask {} |", in_quotes(question)));
-        self.lines.push(format!("    {}", choices.join(" |\n    ")));
+        self.lines.push(format!("    {}", choices.shuffled(rng).join(" |\n    ")));
     }
 
-    /// Writes the answer, and the condition that proves it.
-    pub(super) fn answer(&mut self, text: &str, condition: &str) {
+    pub(super) fn answer(&mut self, text: &str) {
         self.lines.push(format!("answer {}", in_quotes(text)));
+    }
+
+    /// Writes the condition that proves the answer.
+    pub(super) fn expect(&mut self, condition: &str) {
         self.lines.push(format!("expect {condition}"));
     }
 }

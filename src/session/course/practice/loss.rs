@@ -1,7 +1,9 @@
 //! The fifth question: can an entry that is on a majority still be lost?
 
-use super::draft::{Draft, WrongChoice};
+use super::choices::{Choices, Mistake};
+use super::draft::Draft;
 use super::logs::term_list;
+use super::random::{pick, weighted};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogEnd, LogTree, joined};
@@ -9,104 +11,180 @@ use crate::sim::explain::logs::{LogEnd, LogTree, joined};
 const CAN_BE_LOST: &str = "Yes: a later leader may replace it";
 const IS_SAFE: &str = "No: every later leader has it";
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Plan {
+    is_lost: bool,
+    /// Whether some log has a higher term at the entry's index.
+    has_higher_term_in_column: bool,
+    has_holder_ending_in_its_term: bool,
+    threat: Threat,
+}
+
+/// How the best log without the entry ends. At a glance, that suggests an answer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Threat {
+    /// Its last term is no higher than the entry's, so the entry is safe.
+    Low,
+    /// It takes a count of votes to tell.
+    Unclear,
+    /// It is the most up-to-date log of all, so the entry can be lost.
+    High,
+}
+
+impl Plan {
+    pub(super) fn draw(rng: &mut SeededRng) -> Self {
+        let is_lost = rng.percent(50);
+        let has_higher_term_in_column = rng.percent(50);
+        let threat = match (is_lost, has_higher_term_in_column) {
+            (true, _) => weighted(rng, &[(3, Threat::Unclear), (1, Threat::High)]),
+            (false, true) => Threat::Unclear,
+            (false, false) => weighted(rng, &[(1, Threat::Unclear), (1, Threat::Low)]),
+        };
+        let has_holder_ending_in_its_term = threat == Threat::Low || (is_lost && rng.percent(50));
+        Self { is_lost, has_higher_term_in_column, has_holder_ending_in_its_term, threat }
+    }
+
+    /// Returns a plan with the same answer, which more logs suit.
+    pub(super) fn relaxed(self) -> Self {
+        let is_plainly_safe = !self.is_lost && !self.has_higher_term_in_column;
+        Self {
+            has_holder_ending_in_its_term: self.is_lost || is_plainly_safe,
+            threat: if is_plainly_safe { Threat::Low } else { self.threat },
+            ..self
+        }
+    }
+}
+
 /// An entry that a majority has, but not every server.
 #[derive(Clone, Copy)]
 pub(super) struct Case {
     entry: LogEnd,
-    is_lost: bool,
     pub(super) holders: NodeSet,
     /// The server with the most up-to-date log that lacks the entry.
     rival: NodeId,
+    /// If the entry is safe, the entry that proves it: see [`is_guard`]. That is the entry itself, or one that follows it.
+    guard: Option<LogEnd>,
 }
 
-/// If `is_lost`, returns the entries that one election can lose. Otherwise returns safe ones. Entries whose fate takes
-/// several elections to explain are left out, because the reason would not fit on a page.
-pub(super) fn cases(tree: &LogTree, is_lost: bool) -> Vec<Case> {
-    let servers: NodeSet = tree.servers().collect();
-    let mut entries = Vec::new();
-    for log in tree.servers().map(|server| tree.log(server)) {
-        entries.extend((1..=log.index.0).map(|index| tree.entry_at(log, Index(index))));
+impl Case {
+    /// Picks an entry that suits the plan. Entries whose fate takes several elections to explain are left out, because
+    /// the reason would not fit on a page.
+    pub(super) fn draw(tree: &LogTree, plan: Plan, rng: &mut SeededRng) -> Option<Self> {
+        // Any two majorities share a server, so all entries on a majority are in one log.
+        let ends = tree
+            .logs
+            .iter()
+            .flat_map(|log| tree.logs.iter().map(|other| tree.common_prefix(*log, *other)));
+        let needed = tree.votes(NodeId(1)).needed();
+        let last = ends.filter(|end| holders(tree, *end).len() >= needed).max()?;
+        let entries: Vec<_> =
+            (1..=last.index.0).map(|index| tree.entry_at(last, Index(index))).collect();
+        let cases = entries.iter().enumerate().filter_map(|(position, &entry)| {
+            let holders = holders(tree, entry);
+            let others = tree.servers().filter(|it| !holders.contains(*it));
+            let rival = others.max_by_key(|server| tree.log(*server))?;
+            let guard = entries[position..].iter().copied().find(|it| is_guard(tree, *it));
+            let is_simple = guard.is_some() || tree.votes(rival).is_enough();
+            is_simple.then_some(Self { entry, holders, rival, guard })
+        });
+        pick(rng, cases.filter(|case| case.plan(tree) == plan))
     }
-    entries.sort_unstable();
-    entries.dedup();
-    let cases = entries.into_iter().filter_map(|entry| {
-        let holders = tree.servers_where(|log| tree.has(log, entry));
-        let others = servers.difference(holders);
-        let rival = others.iter().max_by_key(|server| tree.log(*server))?;
-        if !tree.votes(rival).of(holders).is_enough() {
-            return None;
-        }
-        let has_wanted_fate = if is_lost {
-            tree.winners_without(entry).contains(rival)
-        } else {
-            tree.log(rival) < entry && tree.has(tree.safe_prefix(), entry)
-        };
-        has_wanted_fate.then_some(Case { entry, is_lost, holders, rival })
-    });
-    // Prefer entries that conflict with another log, or students would learn that a conflict means a loss.
-    let (contested, uncontested): (Vec<_>, Vec<_>) = cases.partition(|case| {
-        let mut others = servers.difference(case.holders).iter();
-        others.any(|server| tree.log(server).index >= case.entry.index)
-    });
-    if contested.is_empty() { uncontested } else { contested }
-}
 
-pub(super) fn question(start: &Draft, tree: &LogTree, case: Case, rng: &mut SeededRng) -> Draft {
-    let Case { entry: LogEnd { index, term }, is_lost, holders, rival } = case;
-    let LogEnd { index: rival_index, term: rival_term } = tree.log(rival);
-    let question = format!(
-        "These are the starting logs. There is no leader. Any server may crash, restart or start an election. \
-         [{} have #{index}] from term {term}. Can this entry still be lost, that is, deleted from every log?",
-        joined(holders)
-    );
-    let mut draft = start.clone();
-    draft.take_empty_step();
-    if is_lost {
-        let wrong = WrongChoice {
-            text: IS_SAFE.to_owned(),
-            reply: format!(
-                "That assumes that an entry on a majority is safe. But {rival} lacked it and could win: its log ended at \
-                 #{rival_index} from term {rival_term}"
-            ),
-            lesson: "lessons/figure-8",
+    fn plan(self, tree: &LogTree) -> Plan {
+        let LogEnd { index, term } = self.entry;
+        let rivals_log = tree.log(self.rival);
+        let threat = if rivals_log.term <= term {
+            Threat::Low
+        } else if rivals_log.term == tree.last_term() {
+            Threat::High
+        } else {
+            Threat::Unclear
         };
-        draft.ask(&question, CAN_BE_LOST, [wrong], rng);
+        let mut logs = tree.logs.iter().filter(|log| log.index >= index);
+        Plan {
+            is_lost: self.guard.is_none(),
+            has_higher_term_in_column: logs.any(|log| tree.entry_at(*log, index).term > term),
+            has_holder_ending_in_its_term: self.holders.iter().any(|it| tree.log(it).term == term),
+            threat,
+        }
+    }
+
+    pub(super) fn question(self, start: &Draft, tree: &LogTree, rng: &mut SeededRng) -> Draft {
+        let Self { entry: LogEnd { index, term }, holders, rival, guard } = self;
+        let question = format!(
+            "The servers have their starting logs, and there is no leader. Any server may crash, restart or start an \
+             election. [{} have #{index}] from term {term}. Can this entry still be lost, that is, deleted from every log?",
+            joined(holders)
+        );
+        let mut draft = start.clone();
+        draft.take_empty_step();
+        draft.ask(&question, self.choices(tree), rng);
         let mut draft = draft.after_election(rival);
+        match guard {
+            Some(guard) => self.show_safety(guard, tree, &mut draft),
+            None => self.show_loss(&mut draft),
+        }
+        draft
+    }
+
+    fn choices(self, tree: &LogTree) -> Choices {
+        let rival = self.rival;
+        let end = format!("#{} from term {}", tree.log(rival).index, tree.log(rival).term);
+        if self.guard.is_none() {
+            let refutation = format!("{rival} lacked it and could win: its log ended at {end}");
+            let mistake =
+                Mistake::new("assumes that an entry on a majority is safe", "figure-8", refutation);
+            return Choices::new(CAN_BE_LOST, [(IS_SAFE.to_owned(), mistake)]);
+        }
+        let refutation = format!("The best log without it ends at {end}, and cannot win");
+        let mistake =
+            Mistake::new("assumes that any server can become leader", "who-may-win", refutation);
+        Choices::new(IS_SAFE, [(CAN_BE_LOST.to_owned(), mistake)])
+    }
+
+    /// Continues after the rival has won.
+    fn show_loss(self, draft: &mut Draft) {
+        let rival = self.rival;
         draft.act("flush".to_owned());
         let has_voted = |it: &NodeId| draft.server(*it).hard_state().vote == Some(rival);
-        let answer = format!(
-            "Yes. [{rival}] lacked the entry, but won, because its log was up-to-date enough for {}. Then its entries \
-             replaced the conflicting ones, so no server has the entry any more.",
-            joined(tree.servers().filter(|it| *it != rival).filter(has_voted).collect())
-        );
-        let logs = tree.servers().map(|it| format!("{it} log=[{}]", term_list(&draft.log(it))));
-        let condition = format!(
-            "event truncated and leader {rival} and {}",
-            logs.collect::<Vec<_>>().join(" and ")
-        );
-        draft.answer(&answer, &condition);
-        return draft;
+        let voters = joined(draft.others(rival).filter(has_voted).collect());
+        draft.answer(&format!(
+            "Yes. [{rival}] lacked the entry, but won, because its log was up-to-date enough for {voters}. Then its entries \
+             replaced the conflicting ones, so no server has the entry any more."
+        ));
+        let logs =
+            self.holders.iter().map(|it| format!("{it} log=[{}]", term_list(&draft.log(it))));
+        let logs = logs.collect::<Vec<_>>().join(" and ");
+        draft.expect(&format!("event truncated and leader {rival} and {logs}"));
     }
-    // Without this mistake, the answer would always be yes.
-    let wrong = WrongChoice {
-        text: CAN_BE_LOST.to_owned(),
-        reply: format!(
-            "That assumes that an entry is safe only once all servers have it. But the best log without it ends at \
-             #{rival_index} from term {rival_term}, and cannot win"
-        ),
-        lesson: "lessons/who-may-win",
-    };
-    draft.ask(&question, IS_SAFE, [wrong], rng);
-    let mut draft = draft.after_election(rival);
-    let answer = format!(
-        "No. A majority has it, and every log without it is less up-to-date than any log with it. So [{}] refuse a \
-         candidate that lacks it, as they refused {rival}.",
-        joined(holders)
-    );
-    let votes = draft.server(rival).votes().listed();
-    draft.answer(
-        &answer,
-        &format!("event vote-denied and no leader and {rival} role=candidate votes={{{votes}}}"),
-    );
-    draft
+
+    /// Continues after the rival has lost.
+    fn show_safety(self, guard: LogEnd, tree: &LogTree, draft: &mut Draft) {
+        let rival = self.rival;
+        let LogEnd { index, term } = guard;
+        let link = if guard == self.entry {
+            String::new()
+        } else {
+            format!(", and every log with that entry has #{} too", self.entry.index)
+        };
+        draft.answer(&format!(
+            "No. [{} have #{index}] from term {term}{link}. They are a majority, and any log with that #{index} is more up-to-date \
+             than the logs without it. So they refuse any candidate that lacks it, as they refused {rival}.",
+            joined(holders(tree, guard))
+        ));
+        let votes = draft.server(rival).votes().listed();
+        draft.expect(&format!(
+            "event vote-denied and no leader and {rival} role=candidate votes={{{votes}}}"
+        ));
+    }
+}
+
+fn holders(tree: &LogTree, entry: LogEnd) -> NodeSet {
+    tree.servers_where(|log| tree.has(log, entry))
+}
+
+/// Whether every log without this entry is less up-to-date than any log with it. If a majority has such an entry, then
+/// every later leader has it, and all entries before it.
+fn is_guard(tree: &LogTree, entry: LogEnd) -> bool {
+    tree.logs.iter().all(|log| *log < entry || tree.has(*log, entry))
 }

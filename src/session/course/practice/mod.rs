@@ -1,18 +1,21 @@
-//! Generates practice problems. A problem is an ordinary play that asks five exam questions about one set of logs.
+//! Generates practice problems. A problem is an ordinary play that asks six exam questions about one set of logs.
 //!
 //! Its number seeds every choice, so a number gives the same text on every machine. [`logs`] draws logs that can occur,
-//! and [`votes`], [`append`], [`repair`], [`commit`] and [`loss`] each write one question about them. They write into a
-//! [`Draft`], which runs each statement on a cluster, so an answer describes what the play then shows.
+//! and [`votes`], [`append`], [`repair`], [`commit`], [`loss`] and [`possible_logs`] each write one question about them.
+//! They write into a [`Draft`], which runs each statement on a cluster, so an answer describes what the play then shows.
 //!
-//! Few logs suit every question, and most would have the same answers. So a [`Plan`] first decides what the questions
-//! should show, and logs are drawn until they allow it.
+//! With random logs, simple shortcuts such as "pick the larger number" would usually be right. So a [`Plan`] first decides
+//! what each answer is like, and on which side of it the wrong [`choices`] lie. Logs are drawn until they allow that.
 
 mod append;
+mod arrival;
+mod choices;
 mod commit;
 mod draft;
 mod logs;
 mod loss;
 mod plan;
+mod possible_logs;
 mod random;
 mod repair;
 mod votes;
@@ -36,15 +39,16 @@ pub const PRACTICE: &str = "practice";
 const NUMBER_MAX: u64 = 999_999_999_999;
 /// The highest number that is picked at random, so that it is easy to pass on.
 const RANDOM_NUMBER_MAX: u64 = 9_999;
-/// How many sets of logs are tried before a plan is simplified. A few plans are impossible, or nearly so.
-const LOGS_PER_PLAN_MAX: usize = 600;
+/// How many sets of logs are tried before a plan is changed. A few plans are impossible, or nearly so.
+const LOGS_PER_PLAN_MAX: usize = 1_500;
+/// How many of those may fail after a cluster was run on them, which takes far longer than drawing them.
+const FAILED_RUNS_MAX: usize = 2;
 const TITLE_PREFIX: &str = "Practice ";
 
 /// The assumptions of all questions. A worksheet prints them too.
-const ABOUT: &str = "Five exam questions. Each is a separate scenario that develops from the same starting logs. An entry \
-    is shown as its term. An entry that a scenario adds also has a command, such as x=1. The servers follow \
-    Figure 2 of the Raft paper, so a new leader does not append a no-op. After a rejection, the leader lowers nextIndex \
-    by one, and sends all entries from that index to the end. No disk is ever lost.";
+const ABOUT: &str = "Six exam questions. Each is a separate scenario that develops from the same starting logs. An entry \
+    is shown as its term. The servers follow Figure 2 of the Raft paper, so a new leader does not append a no-op. A leader \
+    may send only some of its entries in a message, unless the question says otherwise. No disk is ever lost.";
 /// The mark at the starting logs, to which each question returns.
 const START_MARK: &str = "practice-start";
 
@@ -117,7 +121,7 @@ impl Problem {
         let (mut lines, questions) = loop {
             match self.try_plan(&plan, &mut rng) {
                 Some(problem) => break problem,
-                None => plan = plan.simplified(&mut rng),
+                None => plan = plan.fallback(&mut rng),
             }
         };
         lines.push(format!("mark {START_MARK}"));
@@ -140,14 +144,19 @@ impl Problem {
     }
 
     /// Returns the header and the questions, or `None` if no logs were found that suit the plan.
-    fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, [Draft; 5])> {
-        (0..LOGS_PER_PLAN_MAX).find_map(|_| {
+    fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, Vec<Draft>)> {
+        let mut failed_runs = 0;
+        for _ in 0..LOGS_PER_PLAN_MAX {
             let (tree, term) = logs::draw(plan.servers, rng);
-            let cast = Cast::draw(&tree, plan, rng)?;
+            let Some(cast) = Cast::draw(&tree, plan, rng) else { continue };
             let header = self.header(&tree, term);
-            let questions = plan.write_questions(&tree, &cast, &Draft::new(&header), rng)?;
-            Some((header, questions))
-        })
+            match plan.write_questions(&tree, &cast, &Draft::new(&header), rng) {
+                Some(questions) => return Some((header, questions)),
+                None if failed_runs == FAILED_RUNS_MAX => break,
+                None => failed_runs += 1,
+            }
+        }
+        None
     }
 
     /// The header of a play in which all servers are followers in `term`, with these logs.

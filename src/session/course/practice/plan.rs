@@ -1,114 +1,117 @@
 //! Decides what the questions of a problem should show, and which servers they are about.
 
 use super::draft::{Draft, Replication};
-use super::random::{pick, shuffle};
-use super::{append, commit, loss, repair, votes};
+use super::random::{pick, shuffled};
+use super::votes::Election;
+use super::{append, commit, loss, possible_logs, repair, votes};
 use crate::raft::ids::NodeId;
-use crate::raft::node::RuleName;
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::LogTree;
+
+/// How many random runs are tried for the question about an `AppendEntries`.
+const APPEND_RUNS_MAX: usize = 12;
+/// After this many failed plans, the fifth question settles for logs that are more common.
+const FAILURES_BEFORE_RELAXING: usize = 5;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
 pub(super) struct Plan {
     pub(super) servers: usize,
-    /// A rule that decides the question about votes.
-    vote_rule: RuleName,
-    /// A rule that decides the question about an `AppendEntries`.
-    append_rule: RuleName,
-    repair: repair::Difference,
-    does_commit_advance: bool,
-    is_entry_lost: bool,
+    votes: votes::Plan,
+    append: append::Plan,
+    repair: repair::Plan,
+    commit: commit::Plan,
+    loss: loss::Plan,
+    failures: usize,
 }
 
 /// The servers that the questions are about.
 ///
-/// A worksheet shows all questions at once, so the choice avoids the plainest ways in which one could give away another:
-/// no later leader has the log of the first question's candidate, the two repairs have different followers, and no server
-/// wins without the entry of the last question.
-pub(super) struct Cast {
-    candidate: NodeId,
-    append: Replication,
+/// A worksheet shows all questions at once, so none may give away another. No leader has the log of the first question's
+/// candidate, no server wins without the entry of the fifth, and the second and third questions are about followers with
+/// different logs.
+pub(super) struct Cast<'a> {
+    election: Election<'a>,
+    leaders: Vec<NodeId>,
+    /// The links that the second question may use.
+    appends: Vec<Replication>,
     repair: Replication,
-    committing_leader: NodeId,
     loss: loss::Case,
 }
 
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        let servers = if rng.percent(60) { 5 } else { 3 };
-        // If two of three logs were equal, there would be too few repairs to ask about.
-        let has_equal_logs = servers == 5 && rng.percent(70);
+        let servers = if rng.percent(50) { 5 } else { 3 };
         Self {
             servers,
-            vote_rule: if has_equal_logs {
-                RuleName::EqualLogsSuffice
-            } else {
-                RuleName::LastTermFirst
-            },
-            append_rule: pick(rng, append::RULES).expect("there are rules"),
-            repair: repair::Difference::draw(rng),
-            does_commit_advance: rng.percent(50),
-            is_entry_lost: rng.percent(50),
+            votes: votes::Plan::draw(rng),
+            append: append::Plan::draw(rng),
+            repair: repair::Plan::draw(rng),
+            commit: commit::Plan::draw(servers, rng),
+            loss: loss::Plan::draw(rng),
+            failures: 0,
         }
     }
 
-    /// Returns a plan that many logs suit. It keeps the answers to the last two questions, so that those stay balanced.
-    pub(super) fn simplified(self, rng: &mut SeededRng) -> Self {
-        let append_rules = [RuleName::EntriesFollowMatch, RuleName::ConflictReplaced];
+    /// Returns the plan to try if no logs suited this one. It changes as little as it can, so that the answers stay balanced.
+    pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
+        if self.servers < 5 {
+            return Self { servers: 5, commit: commit::Plan::draw(5, rng), ..self };
+        }
+        let failures = self.failures + 1;
+        let loss =
+            if failures < FAILURES_BEFORE_RELAXING { self.loss } else { self.loss.relaxed() };
         Self {
-            servers: 5,
-            vote_rule: RuleName::LastTermFirst,
-            append_rule: pick(rng, append_rules).expect("there are rules"),
-            repair: repair::Difference::ConflictInShorterLog,
+            votes: votes::Plan::draw(rng),
+            repair: repair::Plan::draw(rng),
+            loss,
+            failures,
             ..self
         }
     }
 
-    /// Writes the five questions, each from `start`. Returns `None` if the logs do not suit one of them.
+    /// Writes the questions, each from `start`. Returns `None` if the logs do not suit one of them.
     pub(super) fn write_questions(
         &self,
         tree: &LogTree,
-        cast: &Cast,
+        cast: &Cast<'_>,
         start: &Draft,
         rng: &mut SeededRng,
-    ) -> Option<[Draft; 5]> {
-        Some([
-            votes::question(start, cast.candidate, self.vote_rule, rng)?,
-            append::question(start, cast.append, self.append_rule, rng)?,
-            repair::question(start, cast.repair, rng)?,
-            commit::question(start, cast.committing_leader, self.does_commit_advance, rng)?,
-            loss::question(start, tree, cast.loss, rng),
+    ) -> Option<Vec<Draft>> {
+        let mut links = cast.appends.iter().cycle().take(APPEND_RUNS_MAX);
+        let mut servers = shuffled(rng, tree.servers()).into_iter();
+        Some(vec![
+            cast.election.question(start, rng),
+            links.find_map(|link| append::question(start, *link, self.append, rng))?,
+            repair::question(start, cast.repair, self.repair, rng),
+            commit::question(start, *pick(rng, &cast.leaders)?, self.commit, rng)?,
+            cast.loss.question(start, tree, rng),
+            servers.find_map(|server| possible_logs::question(start, server, rng))?,
         ])
     }
 }
 
-impl Cast {
-    /// Chooses servers whose logs are likely to suit the plan, or returns `None` if there are none. Most logs fail here,
-    /// which is much quicker than running a cluster.
-    pub(super) fn draw(tree: &LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
-        let candidate =
-            pick(rng, tree.servers().filter(|it| votes::suits(tree, *it, plan.vote_rule)))?;
-        let winners = tree.winners();
-        let cases = loss::cases(tree, plan.is_entry_lost).into_iter();
-        let loss = pick(
-            rng,
-            cases.filter(|it| it.holders.contains(candidate) || !winners.contains(candidate)),
-        )?;
-        let leaders = winners.intersection(loss.holders).iter();
-        let leaders: Vec<_> = leaders.filter(|it| tree.log(*it) != tree.log(candidate)).collect();
-        let mut links = Vec::new();
-        for &leader in &leaders {
-            let followers = tree.servers().filter(|it| *it != leader);
-            links.extend(followers.map(|follower| Replication { leader, follower }));
-        }
-        shuffle(rng, &mut links);
-        let append = *links.iter().find(|link| append::suits(tree, **link, plan.append_rule))?;
-        links.retain(|link| link.follower != append.follower);
-        let repair =
-            *links.iter().find(|link| repair::Difference::of(tree, **link) == Some(plan.repair))?;
-        // The logs at the fourth question may show how the second one ends, if they have the same leader.
-        let other_leaders = leaders.into_iter().filter(|it| *it != append.leader);
-        let committing_leader = pick(rng, other_leaders).unwrap_or(append.leader);
-        Some(Self { candidate, append, repair, committing_leader, loss })
+impl<'a> Cast<'a> {
+    /// Chooses servers whose logs suit the plan, or returns `None` if there are none. Most logs fail here, which is much
+    /// quicker than running a cluster.
+    pub(super) fn draw(tree: &'a LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
+        let loss = loss::Case::draw(tree, plan.loss, rng)?;
+        let mut candidates = shuffled(rng, tree.servers());
+        candidates.retain(|it| loss.holders.contains(*it) || !tree.votes(*it).is_enough());
+        // Most candidates that suit a plan would win, so those that are behind come first.
+        candidates.sort_by_key(|it| tree.log(*it));
+        candidates.into_iter().find_map(|candidate| {
+            let leaders = tree.winners().intersection(loss.holders).iter();
+            let leaders: Vec<_> =
+                leaders.filter(|it| tree.log(*it) != tree.log(candidate)).collect();
+            let links = leaders.iter().flat_map(|&leader| {
+                let followers = tree.servers().filter(move |it| *it != leader);
+                followers.map(move |follower| Replication { leader, follower })
+            });
+            let mut appends = shuffled(rng, links);
+            let repair = *appends.iter().find(|link| plan.repair.suits(tree, **link))?;
+            appends.retain(|link| tree.log(link.follower) != tree.log(repair.follower));
+            let election = Election::draw(tree, candidate, plan.votes, rng)?;
+            Some(Self { election, leaders, appends, repair, loss })
+        })
     }
 }

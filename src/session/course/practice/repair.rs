@@ -1,151 +1,217 @@
 //! The third question: how often does a follower reject a new leader, and what does it delete?
 
-use super::draft::{Draft, Replication, WrongChoice};
+use super::choices::{Choices, Mistake};
+use super::draft::{Draft, Replication};
 use super::logs::{last_shared, term_list};
-use super::random::shuffle;
+use super::random::{pick, weighted};
 use crate::raft::ids::Index;
 use crate::raft::node::event::words::{count, entries};
 use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::LogTree;
-
-/// How a repair went.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Outcome {
-    rejections: u64,
-    /// The first and the last index that the follower deleted.
-    deleted: Option<(Index, Index)>,
-}
-
-impl Outcome {
-    /// Runs the repair in `draft`, until the follower accepts. That message brings all entries that it lacks.
-    fn of(draft: &mut Draft, Replication { leader, follower }: Replication) -> Self {
-        let old_log = draft.log(follower);
-        let old_last = draft.server(follower).log().last_index();
-        let mut rejections = 0;
-        draft.deliver(leader, follower);
-        while draft.acknowledged(follower, leader).is_none() {
-            rejections += 1;
-            draft.deliver(follower, leader);
-            draft.deliver(leader, follower);
-        }
-        let kept = last_shared(&old_log, &draft.log(follower));
-        Self { rejections, deleted: (kept < old_last).then(|| (kept.next(), old_last)) }
-    }
-
-    fn choice(self) -> String {
-        let deleted = self.deleted.map_or("none".to_owned(), |(first, last)| entries(first, last));
-        format!("Rejections: {}; deletes {deleted}", self.rejections)
-    }
-}
+use std::cmp::Ordering::{self, Greater, Less};
 
 /// How a follower's log differs from the leader's.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Difference {
-    ConflictInLongerLog,
-    ConflictInShorterLog,
+enum Difference {
+    Conflict,
     OnlyExtraEntries,
     OnlyMissingEntries,
 }
 
-impl Difference {
+#[derive(Clone, Copy)]
+pub(super) struct Plan {
+    difference: Difference,
+    /// How the wrong numbers of rejections and of deleted entries compare with the right ones.
+    wrong_rejections: Ordering,
+    wrong_deletions: Ordering,
+}
+
+impl Plan {
+    /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        match rng.range(1..=6) {
-            1 => Self::OnlyExtraEntries,
-            2 => Self::OnlyMissingEntries,
-            3 => Self::ConflictInShorterLog,
-            _ => Self::ConflictInLongerLog,
+        let (difference, wrong_deletions) = weighted(
+            rng,
+            &[
+                (42, (Difference::Conflict, Less)),
+                (20, (Difference::Conflict, Greater)),
+                (16, (Difference::OnlyExtraEntries, Greater)),
+                (22, (Difference::OnlyMissingEntries, Greater)),
+            ],
+        );
+        // One more rejection goes with one more deleted entry. Otherwise only the right choice's numbers would add up.
+        let is_higher = match (difference, wrong_deletions) {
+            (Difference::OnlyExtraEntries, _) | (Difference::Conflict, Greater) => true,
+            _ => rng.percent(30),
+        };
+        Self {
+            difference,
+            wrong_rejections: if is_higher { Greater } else { Less },
+            wrong_deletions,
         }
     }
 
-    /// Returns `None` if the logs are equally long, because then neither wrong belief changes the answer.
-    pub(super) fn of(tree: &LogTree, link: Replication) -> Option<Self> {
+    pub(super) fn suits(self, tree: &LogTree, link: Replication) -> bool {
         let [leader, follower] = [link.leader, link.follower].map(|server| tree.log(server));
-        match (tree.has(leader, follower), tree.has(follower, leader)) {
-            _ if follower.index == leader.index => None,
-            (true, _) => Some(Self::OnlyMissingEntries),
-            (_, true) => Some(Self::OnlyExtraEntries),
-            _ if follower.index > leader.index => Some(Self::ConflictInLongerLog),
-            _ => Some(Self::ConflictInShorterLog),
-        }
+        let difference = match (tree.has(leader, follower), tree.has(follower, leader)) {
+            (true, true) => return false,
+            (true, false) => Difference::OnlyMissingEntries,
+            (false, true) => Difference::OnlyExtraEntries,
+            (false, false) => Difference::Conflict,
+        };
+        difference == self.difference
     }
 }
 
-/// Returns `None` unless a wrong belief changes the answer.
-pub(super) fn question(start: &Draft, link: Replication, rng: &mut SeededRng) -> Option<Draft> {
-    let Replication { leader, follower } = link;
-    let shared = last_shared(&start.log(leader), &start.log(follower));
-    let [leader_last, follower_last] =
-        [leader, follower].map(|it| start.server(it).log().last_index());
-    let mut draft = start.after_election(leader);
-    let right = Outcome::of(&mut draft.clone(), link);
+/// The entries above `kept`, up to `last`. There may be none.
+#[derive(Clone, Copy)]
+struct Deletion {
+    kept: Index,
+    last: Index,
+}
 
-    let mut wrong = Vec::new();
-    let one_per_entry = Outcome {
-        rejections: follower_last.above(shared),
-        deleted: (shared < follower_last).then(|| (shared.next(), follower_last)),
-    };
-    if one_per_entry != right {
-        let search = if leader_last == shared {
-            format!(
-                "{follower} has {leader}'s last entry, #{shared}, so it accepts at once, and nothing conflicts"
-            )
-        } else {
-            format!("{leader} goes back from its own #{leader_last} to #{shared}")
-        };
-        wrong.push(WrongChoice {
-            text: one_per_entry.choice(),
-            reply: format!("That counts one rejection per entry that {follower} has and {leader} lacks. But {search}"),
-            lesson: "lessons/log-conflict-repair",
-        });
+impl Deletion {
+    fn len(self) -> u64 {
+        self.last.above(self.kept)
     }
-    if follower_last > leader_last && right.deleted.is_some() {
-        wrong.push(WrongChoice {
-            text: Outcome { deleted: None, ..right }.choice(),
-            reply: format!(
-                "That keeps the longer log. But {follower}'s #{} conflicts with the leader's, and must go",
-                shared.next()
+
+    fn text(self) -> String {
+        if self.len() == 0 { "none".to_owned() } else { entries(self.kept.next(), self.last) }
+    }
+}
+
+/// A repair that has been run.
+struct Repair {
+    link: Replication,
+    leader_last: Index,
+    /// The last index at which the two logs agreed.
+    shared: Index,
+    rejections: u64,
+    deletion: Deletion,
+}
+
+impl Repair {
+    fn run(draft: &mut Draft, link: Replication) -> Self {
+        let Replication { leader, follower } = link;
+        let old_log = draft.log(follower);
+        let last = draft.last_index(follower);
+        let rejections = draft.send_until_accepted(link);
+        Self {
+            link,
+            leader_last: draft.last_index(leader),
+            shared: last_shared(&old_log, &draft.log(leader)),
+            rejections,
+            deletion: Deletion { kept: last_shared(&old_log, &draft.log(follower)), last },
+        }
+    }
+
+    fn wrong_rejections(&self, wanted: Ordering, rng: &mut SeededRng) -> (u64, Mistake) {
+        let Self {
+            link: Replication { leader, follower }, leader_last, shared, rejections, ..
+        } = *self;
+        let counts = [
+            (self.deletion.last.above(shared), "counts back from the follower's end"),
+            (rejections + 1, "counts the accepted message too"),
+            (rejections.saturating_sub(1), "does not count the first heartbeat"),
+        ];
+        let counts = counts.into_iter().filter(|(count, _)| count.cmp(&rejections) == wanted);
+        let (count, name) = pick(rng, counts).expect("a count can be off by one");
+        let refutation = format!(
+            "{leader} begins with prevLogIndex {leader_last}, its own last index, and {follower} accepts at #{shared}"
+        );
+        (count, Mistake::new(name, "log-conflict-repair", refutation))
+    }
+
+    fn wrong_deletion(&self, wanted: Ordering, rng: &mut SeededRng) -> (Deletion, Mistake) {
+        let Self { leader_last, shared, deletion: right, .. } = *self;
+        let follower = self.link.follower;
+        let last = right.last;
+        let mut deletions = vec![
+            (Deletion { kept: last, last }, "keeps conflicting entries"),
+            (
+                Deletion { kept: shared, last: shared.next().min(last) },
+                "deletes only the first conflict",
             ),
-            lesson: "lessons/figure-7",
-        });
+            (
+                Deletion { kept: shared, last: leader_last.min(last) },
+                "deletes only what is overwritten",
+            ),
+            (Deletion { kept: shared.next(), last }, "deletes only after the first conflict"),
+            (Deletion { kept: shared.prev(), last }, "deletes the matching entry too"),
+        ];
+        if leader_last == shared {
+            deletions.clear();
+        }
+        if last > leader_last {
+            deletions.push((
+                Deletion { kept: leader_last, last },
+                "cuts the log to the leader's length",
+            ));
+        }
+        deletions.retain(|(deletion, _)| deletion.len().cmp(&right.len()) == wanted);
+        let (deletion, name) = pick(rng, deletions).expect("a mistake suits every plan");
+        let refutation = if right.len() == 0 {
+            format!("Only a conflict deletes entries, so {follower} keeps its #{last}")
+        } else {
+            format!(
+                "{follower} deletes from the first conflict, #{}, to the end of its log",
+                shared.next()
+            )
+        };
+        (deletion, Mistake::new(name, "figure-7", refutation))
     }
-    if wrong.is_empty() {
-        return None;
+
+    fn answer(&self) -> String {
+        let Self { link: Replication { leader, follower }, shared, rejections, deletion, .. } =
+            *self;
+        if rejections == 0 {
+            return format!(
+                "{follower} accepted the first heartbeat, because it has {leader}'s #{shared}. [{follower} keeps {}] until \
+                 a conflicting entry arrives.",
+                entries(shared.next(), deletion.last)
+            );
+        }
+        let ending = match deletion.len() {
+            0 => "It had no conflicting entry to delete".to_owned(),
+            _ => format!("Then it deleted {}", deletion.text()),
+        };
+        format!(
+            "[{follower}] rejected {}, until prevLogIndex was {shared}, where the logs agreed. {ending}.",
+            count(rejections, "message", "messages")
+        )
     }
-    // Each wrong choice changes one part of the right one, so offering both would reveal it.
-    shuffle(rng, &mut wrong);
-    wrong.truncate(1);
+}
+
+/// The link must [suit](Plan::suits) the plan.
+pub(super) fn question(start: &Draft, link: Replication, plan: Plan, rng: &mut SeededRng) -> Draft {
+    let Replication { leader, follower } = link;
+    let mut draft = start.after_election(leader);
+    let repair = Repair::run(&mut draft.clone(), link);
+    let (wrong_count, count_mistake) = repair.wrong_rejections(plan.wrong_rejections, rng);
+    let (wrong_deletion, deletion_mistake) = repair.wrong_deletion(plan.wrong_deletions, rng);
+    let choices = Choices::combining(
+        [count_mistake, deletion_mistake],
+        |is_count_wrong, is_deletion_wrong| {
+            let rejections = if is_count_wrong { wrong_count } else { repair.rejections };
+            let deletion = if is_deletion_wrong { wrong_deletion } else { repair.deletion };
+            format!("Rejections: {rejections}; deletes {}", deletion.text())
+        },
+    );
 
     let term = draft.term(leader);
     draft.introduce(3, &format!("[{leader}] wins term {term}"));
     draft.take_empty_step();
     let question = format!(
-        "[{leader}] has just won term {term}, and gets no client requests. It sends [{follower}] a heartbeat, and retries \
-         with entries after each rejection. No message is lost or repeated. How many messages does {follower} reject in \
-         all, and which entries does it delete when it accepts one?"
+        "[{leader}] has just won term {term}, and gets no client requests. It sends [{follower}] a heartbeat. After each \
+         rejection, it lowers nextIndex by one, and sends all entries from there on. No message is lost or repeated. How \
+         many messages does {follower} reject, and which entries does it delete when it accepts one?"
     );
-    draft.ask(&question, &right.choice(), wrong, rng);
-    Outcome::of(&mut draft, link);
-    let answer = match right.deleted {
-        Some((first, last)) => format!(
-            "[{follower}] rejected {}, until prevLogIndex was {shared}, where the logs agreed. Then it deleted {}.",
-            count(right.rejections, "message", "messages"),
-            entries(first, last)
-        ),
-        None if right.rejections > 0 => format!(
-            "[{follower}] rejected {}, until prevLogIndex was {shared}, its last index. It had no conflicting entry to delete.",
-            count(right.rejections, "message", "messages")
-        ),
-        None => format!(
-            "{follower} accepted the first heartbeat, because it has {leader}'s #{shared}. [{follower} keeps {}] until \
-             a conflicting entry arrives.",
-            entries(shared.next(), follower_last)
-        ),
-    };
-    let condition = format!(
+    draft.ask(&question, choices, rng);
+    draft.send_until_accepted(link);
+    draft.answer(&repair.answer());
+    draft.expect(&format!(
         "rejected {leader}->{follower} = {} and {follower} log=[{}]",
-        right.rejections,
+        repair.rejections,
         term_list(&draft.log(follower))
-    );
-    draft.answer(&answer, &condition);
-    Some(draft)
+    ));
+    draft
 }

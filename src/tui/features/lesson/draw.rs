@@ -5,6 +5,7 @@
 use super::{score, task_rows};
 use crate::raft::node::event::words::Wording;
 use crate::session::course::lesson::last_sentence;
+use crate::session::course::practice;
 use crate::session::simulation::OpenPlay;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
@@ -271,6 +272,9 @@ fn reply_rows(simulation: &Simulation, position: usize, guess: Option<usize>) ->
     let Some(question) = simulation.quiz().question_answered_by(position) else {
         return Vec::new();
     };
+    // The three full replies of a practice question would not fit 80x24. Their first sentences name the mistakes.
+    let is_brief = question.choices.len() == ANSWER_LETTERS.len()
+        && simulation.play().is_some_and(|(open, _)| practice::is_problem(&open.play));
     let mut rows = Vec::new();
     for (index, (letter, choice)) in ANSWER_LETTERS.into_iter().zip(&question.choices).enumerate() {
         if let Some(reply) = &choice.reply
@@ -279,7 +283,10 @@ fn reply_rows(simulation: &Simulation, position: usize, guess: Option<usize>) ->
             if rows.is_empty() {
                 rows.push(SheetRow::blank());
             }
-            let text = format!("Not {letter}, \"{}\". {reply}", choice.text);
+            let text = match reply.split_once(". ").filter(|_| is_brief) {
+                Some((mistake, _)) => format!("Not {letter}: {mistake}."),
+                None => format!("Not {letter}, \"{}\". {reply}", choice.text),
+            };
             rows.push(SheetRow::Text(words::escaped(&text)));
         }
     }

@@ -170,3 +170,19 @@ impl OccurrenceCheck {
         )
     }
 }
+
+impl LogTree {
+    /// Whether a search with this budget finds a run that produces these logs, and has no term above `term`.
+    pub(crate) fn is_found_by(&self, term: Term, budget: u64) -> bool {
+        let mut check = OccurrenceCheck::new(self, budget);
+        loop {
+            match check.step(&mut 0) {
+                Some(Occurrence::Yes { rounds, .. }) => {
+                    return rounds.iter().all(|round| round.term <= term);
+                }
+                Some(_) => return false,
+                None => {}
+            }
+        }
+    }
+}
