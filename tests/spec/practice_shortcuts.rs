@@ -6,6 +6,7 @@ use super::state::{Spec, place};
 use crate::support::effort::is_long;
 use crate::support::practice::{numbers, problems, shared_len};
 use granary::play::{Instruction, Question};
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 /// A question, with what the student sees beside it.
@@ -45,6 +46,11 @@ fn score(number: usize, shortcut: Shortcut) -> f64 {
         let tied: f64 = ranks.iter().filter(|rank| Some(*rank) == best).map(|_| 1.0).sum();
         f64::from(ranks.get(asked.question.right) == best) / tied
     })
+}
+
+/// How many points a shortcut may score above chance. The short form allows for two standard errors of its small sample.
+fn advantage_max() -> f64 {
+    if is_long() { 25.0 } else { 35.0 }
 }
 
 fn senders_log_or_unchanged(asked: &Asked, choice: &str) -> u64 {
@@ -138,7 +144,10 @@ fn neither_adding_up_a_repair_nor_avoiding_used_terms_beats_chance_by_25_points(
         let used_count = terms.iter().filter(|term| used.contains(term)).count() as u64;
         if terms.is_sorted() { u64::MAX - used_count } else { 0 }
     });
-    assert!(adding_up <= 50.0 && avoiding_used_terms <= 50.0, "{adding_up} {avoiding_used_terms}");
+    assert!(
+        adding_up.max(avoiding_used_terms) <= 25.0 + advantage_max(),
+        "{adding_up} {avoiding_used_terms}"
+    );
 }
 
 #[test]
@@ -169,4 +178,25 @@ fn each_case_that_defeats_a_shortcut_occurs_in_a_tenth_of_the_problems() {
     // The short form has so few problems that a share varies by several points.
     let share_min = if is_long() { 10.0 } else { 5.0 };
     assert!(cases.iter().all(|(_, share)| *share >= share_min));
+}
+
+#[test]
+fn neither_the_second_highest_index_nor_the_odd_log_out_beats_chance_by_25_points() {
+    let second_highest = score(4, |asked, choice| {
+        let [_, _, ref values @ .., confirmed, _] = asked.stated[..] else {
+            panic!("it names a reply")
+        };
+        let matched = values[1..values.len() - 1].iter().step_by(2).copied();
+        let indexes: BTreeSet<_> = matched.chain([values[0], confirmed]).collect();
+        (indexes.iter().nth_back(1) == numbers(choice).first()).into()
+    });
+    let odd_one_out = score(6, |asked, choice| {
+        let others = asked.question.choices.iter().filter(|it| *it.text != *choice);
+        u64::MAX
+            - others.map(|it| shared_len(&numbers(&it.text), &numbers(choice)) as u64).sum::<u64>()
+    });
+    assert!(
+        second_highest.max(odd_one_out) <= 25.0 + advantage_max(),
+        "{second_highest} {odd_one_out}"
+    );
 }

@@ -34,10 +34,10 @@ enum Effect {
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let effects = [
-            (18, Effect::RejectedForTerm),
-            (20, Effect::RejectedForLog),
-            (40, Effect::AcceptedWithChange),
-            (22, Effect::AcceptedWithoutChange),
+            (16, Effect::RejectedForTerm),
+            (18, Effect::RejectedForLog),
+            (37, Effect::AcceptedWithChange),
+            (29, Effect::AcceptedWithoutChange),
         ];
         Self { asks_for_commit: rng.percent(30), effect: weighted(rng, &effects) }
     }
@@ -51,7 +51,11 @@ pub(super) fn question(
     rng: &mut SeededRng,
 ) -> Option<Draft> {
     let is_stale = plan.effect == Effect::RejectedForTerm;
-    let moments = arrival::random_moments(start, link, plan.asks_for_commit, rng);
+    let mut moments = arrival::random_moments(start, link, plan.asks_for_commit, rng);
+    if is_stale {
+        // Otherwise a follower that still has its starting log would nearly always reject.
+        moments.sort_by_key(|moment| moment.log(link.follower) == start.log(link.follower));
+    }
     moments
         .into_iter()
         .find_map(|moment| write(&Arrival::at(moment, link, is_stale, rng), plan, rng))

@@ -7,6 +7,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::{Rules, Tally};
 use crate::raft::rng::SeededRng;
 use crate::raft::text::join_with;
+use std::collections::BTreeSet;
 
 /// The most entries that the leader appends. With more, the logs would not fit 80 columns.
 const WRITES_MAX: u64 = 5;
@@ -18,6 +19,8 @@ pub(super) struct Plan {
     effect: Effect,
     /// How many wrong choices are below the right one.
     lower_choices: usize,
+    /// If `commitIndex` rises to the reply's index, whether that equals the highest `matchIndex` so far.
+    is_tied: bool,
 }
 
 /// What the reply does to `commitIndex`.
@@ -34,20 +37,20 @@ enum Effect {
 impl Plan {
     pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> Self {
         // With three servers, the leader and any one follower are a majority.
-        let below_reply = if servers > 3 { 12 } else { 0 };
+        let below_reply = if servers > 3 { 9 } else { 0 };
         let (effect, lower_choices) = weighted(
             rng,
             &[
-                (22, (Effect::HeldByTerm, 0)),
+                (30, (Effect::HeldByTerm, 0)),
                 (below_reply / 2, (Effect::HeldByCopies, 0)),
-                (10, (Effect::HeldByCopies, 1)),
+                (7, (Effect::HeldByCopies, 1)),
                 (below_reply, (Effect::RisesBelowReply, 1)),
                 (below_reply, (Effect::RisesBelowReply, 2)),
-                (14, (Effect::RisesToReply, 2)),
+                (20, (Effect::RisesToReply, 2)),
                 (20, (Effect::RisesToReply, 3)),
             ],
         );
-        Self { effect, lower_choices }
+        Self { effect, lower_choices, is_tied: servers > 3 && rng.percent(55) }
     }
 }
 
@@ -196,13 +199,27 @@ impl Reply {
         ]
     }
 
+    /// Whether this run would make the highest or the second highest index in the question right more often than it
+    /// must be.
+    fn is_too_plain(&self, plan: Plan) -> bool {
+        let right = self.new_commit();
+        let leader = self.before.server(self.leader);
+        let mut stated: BTreeSet<_> =
+            self.before.others(self.leader).map(|it| leader.match_index(it)).collect();
+        let is_highest_match = stated.last() == Some(&right);
+        stated.insert(self.acknowledged());
+        let is_second_highest = stated.range(right.next()..).count() == 1;
+        match plan.effect {
+            Effect::RisesBelowReply => false,
+            Effect::RisesToReply => is_highest_match != plan.is_tied,
+            Effect::HeldByCopies => is_highest_match,
+            Effect::HeldByTerm => is_highest_match || is_second_highest,
+        }
+    }
+
     fn choices(&self, plan: Plan, rng: &mut SeededRng) -> Option<Choices> {
         let right = self.new_commit();
-        // The highest matchIndex in the question is right whenever commitIndex rises below the reply, which is often enough.
-        let leader = self.before.server(self.leader);
-        let highest_stated = self.before.others(self.leader).map(|it| leader.match_index(it)).max();
-        let is_too_plain = highest_stated == Some(right) && plan.effect != Effect::RisesBelowReply;
-        if self.effect() != plan.effect || (is_too_plain && rng.percent(90)) {
+        if self.effect() != plan.effect || (self.is_too_plain(plan) && rng.percent(95)) {
             return None;
         }
         let mut values = self.mistaken_values();

@@ -158,11 +158,11 @@ impl Puzzle {
         let runs = run_ends(log);
         [
             log.len(),
-            4 * shared,
+            5 * shared,
             runs.len(),
             log.iter().filter(|term| **term == last).count(),
             usize::from(last == self.term),
-            3 * runs.iter().filter(|run| is_elsewhere(run.term)).count(),
+            4 * runs.iter().filter(|run| is_elsewhere(run.term)).count(),
             2 * usize::from(is_elsewhere(last)),
             usize::from(log[shared] == log[shared - 1]),
         ]
@@ -174,7 +174,10 @@ impl Puzzle {
             logs.iter().filter_map(|log| Some((log, self.flaw(log)?, self.appearance(log))));
         let flawed: Vec<_> = flawed.collect();
         // Decreasing terms are easy to see, so they are not always offered, and never twice.
-        let decreasing_count = usize::from(rng.percent(30));
+        let decreasing_count = usize::from(rng.percent(20));
+        // The nearest flawed logs tend to begin alike, which would make the right one stand out. Never allowing that would
+        // reveal it too.
+        let may_begin_alike = rng.percent(55);
         let mut sets = Vec::new();
         for right in logs.iter().filter(|log| self.flaw(log).is_none()) {
             let wanted = self.appearance(right);
@@ -183,10 +186,18 @@ impl Puzzle {
             nearest.sort_by_key(|(distance, ..)| *distance);
             let (decreasing, subtle): (Vec<_>, Vec<_>) =
                 nearest.into_iter().partition(|(.., flaw)| matches!(flaw, Flaw::Decreases(_)));
-            let wrong = decreasing.into_iter().take(decreasing_count).chain(subtle);
-            let wrong: [_; WRONG_CHOICES] =
-                wrong.take(WRONG_CHOICES).collect::<Vec<_>>().try_into().ok()?;
-            sets.push((right, wrong));
+            let mut wrong: Vec<_> = decreasing.into_iter().take(decreasing_count).collect();
+            for (distance, log, flaw) in subtle {
+                let mut shared = wrong.iter().map(|(_, other, _)| last_shared(log, other));
+                if wrong.len() < WRONG_CHOICES
+                    && (may_begin_alike || shared.all(|it| it <= last_shared(log, right)))
+                {
+                    wrong.push((distance, log, flaw));
+                }
+            }
+            if let Ok(wrong) = <[_; WRONG_CHOICES]>::try_from(wrong) {
+                sets.push((right, wrong));
+            }
         }
         sets.sort_by_key(|(_, wrong)| wrong.iter().map(|(distance, ..)| distance).sum::<usize>());
         let (right, wrong) =
