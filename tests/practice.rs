@@ -2,12 +2,12 @@
 //! `spec::practice` checks their answers.
 
 use crate::support::effort::is_long;
-use crate::support::practice::{problem_text, problems, questions};
+use crate::support::practice::{numbers, problem_text, problems, questions};
 use granary::cluster::Setup;
 use granary::play::pointing::without_pointing;
 use granary::play::{Instruction, LogLiteral, Question, Statement};
 use granary::session::{BUDGET, NoObserver, Verdict, run_play};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 #[test]
 fn every_problem_passes_and_starts_from_logs_that_can_occur() {
@@ -16,7 +16,7 @@ fn every_problem_passes_and_starts_from_logs_that_can_occur() {
         assert_eq!(run_play(play, BUDGET, &mut NoObserver).1, Verdict::Held, "{number}");
         assert_eq!(play.preset_warning(), None, "{number}");
         assert_eq!((play.setup.node, play.setup.rules), (textbook.node, textbook.rules));
-        assert!([3, 5].contains(&play.setup.nodes), "{number}");
+        assert_eq!(play.setup.nodes, 5, "{number}");
         assert!(play.setup.presets.iter().all(|preset| preset.log.last_index().0 <= 8), "{number}");
     }
 }
@@ -105,20 +105,37 @@ fn neither_the_position_nor_the_length_of_a_choice_gives_the_answer_away() {
 }
 
 #[test]
-fn an_offered_rejection_is_often_right_and_often_wrong_whatever_the_number_of_choices() {
-    let is_rejection = |text: &str| text.starts_with("It rejects");
-    let mut by_choice_count: BTreeMap<usize, Vec<&Question>> = BTreeMap::new();
-    for question in problems().iter().map(|(_, play)| &**questions(play)[1]) {
-        if question.choices.iter().any(|choice| is_rejection(&choice.text)) {
-            by_choice_count.entry(question.choices.len()).or_default().push(question);
+fn a_rejection_is_often_right_and_often_wrong() {
+    let appends = problems().iter().map(|(_, play)| questions(play)[1]);
+    let rejections = appends.filter(|it| it.choices[it.right].text.starts_with("It rejects"));
+    let percent = 100 * rejections.count() / problems().len();
+    assert!((25..=75).contains(&percent), "{percent}");
+}
+
+#[test]
+fn a_follower_that_must_not_copy_leader_commit_is_offered_that_mistake() {
+    let mut count = 0;
+    for (number, play) in problems() {
+        let question = questions(play)[1];
+        let Some((_, rest)) = question.text.split_once("leaderCommit ") else { continue };
+        let right = &question.choices[question.right].text;
+        let leader_commit = numbers(rest)[0];
+        if right.starts_with("It accepts") && numbers(right)[0] < leader_commit {
+            let copied = format!("It accepts; commitIndex {leader_commit}");
+            assert!(question.choices.iter().any(|it| *it.text == copied), "{number}");
+            count += 1;
         }
     }
-    assert!(!by_choice_count.is_empty());
-    for (count, questions) in by_choice_count {
-        let rejections = questions.iter().filter(|it| is_rejection(&it.choices[it.right].text));
-        let percent = 100 * rejections.count() / questions.len();
-        println!("with {count} choices, a rejection is right in {percent}%");
-        assert!((25..=75).contains(&percent), "{count} choices: {percent}");
+    assert!(count > 0);
+}
+
+#[test]
+fn a_candidate_that_skips_a_term_is_said_to_time_out_twice() {
+    for (number, play) in problems() {
+        let text = &questions(play)[0].text;
+        let terms = text.split("term ").skip(1).map(|rest| numbers(rest)[0]);
+        let skips_term = terms.collect::<BTreeSet<_>>().len() > 1;
+        assert_eq!(text.contains("times out twice"), skips_term, "{number}: {text}");
     }
 }
 
@@ -130,15 +147,16 @@ fn a_number_gives_the_same_problem_on_every_machine() {
     assert!(
         texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
     );
-    assert_eq!(crc32fast::hash(texts.as_bytes()), 2_142_944_296);
+    assert_eq!(crc32fast::hash(texts.as_bytes()), 3_209_716_472);
 }
 
 /// On paper, a leader without that entry in an earlier question would show that the entry can be lost.
 #[test]
 fn no_earlier_question_shows_a_winner_without_the_entry_of_the_fifth() {
     for (number, play) in problems() {
-        let last = &questions(play)[4].text;
-        let (holders, _) = last.split_once(" have #").expect("it names the servers with the entry");
+        let fifth = &questions(play)[4].text;
+        let (holders, _) =
+            fifth.split_once(" have #").expect("it names the servers with the entry");
         let first = questions(play)[0];
         let (_, outcome) =
             first.choices[first.right].text.split_once("; ").expect("it has two parts");
@@ -150,7 +168,7 @@ fn no_earlier_question_shows_a_winner_without_the_entry_of_the_fifth() {
             };
             let Some((before, _)) = text.split_once(" wins term ") else { continue };
             let winner = before.rsplit(' ').next().expect("it has a word");
-            assert!(holders.contains(winner), "{number}: {text} {last}");
+            assert!(holders.contains(winner), "{number}: {text} {fifth}");
             winner_count += 1;
         }
         assert_eq!(winner_count, 3, "{number}");

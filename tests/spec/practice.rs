@@ -48,7 +48,8 @@ fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_
         assert_eq!(kind, 6, "{number}");
     }
     assert!(quoted_count >= problems().len(), "{quoted_count}");
-    assert!(mistakes_seen.len() >= if is_long() { 40 } else { 35 }, "{mistakes_seen:#?}");
+    // The generator has 42 mistakes, and the short form may miss the rarest ones.
+    assert!(mistakes_seen.len() >= if is_long() { 42 } else { 35 }, "{mistakes_seen:#?}");
 }
 
 fn named_mistakes(reply: &str) -> Vec<&str> {
@@ -177,7 +178,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             "stores the entries before the check" | "cuts the log where the message ends" => {
                 new.clone_from(&cut);
             }
-            "deletes from a mismatch on" => new.truncate(place(prev) - 1),
+            "deletes the mismatched entries" => new.truncate(place(prev) - 1),
             "adds every entry at the end" => new = [&old, sent].concat(),
             "keeps the entries after a conflict" => new = [&cut, &old[cut.len()..]].concat(),
             "keeps a conflicting log" => new.clone_from(&old),
@@ -255,11 +256,9 @@ fn commit(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
         ["forgets the leader's own copy"] => if_own_term(matched[middle - 1]),
         ["copies the index in the reply"] => raised,
         ["lets one follower's copy suffice"] => if_own_term(matched[matched.len() - 1]),
-        ["waits for every server"] => if_own_term(matched[0]),
-        ["does not count the reply"] => commit,
         ["commits all that the leader has"] => leader.memory.last_index(),
         ["counts one entry beyond each matchIndex"] => if_own_term(matched[middle] + 1),
-        ["takes matchIndex for the next index to send"] => if_own_term(matched[middle] - 1),
+        ["confuses matchIndex with nextIndex"] => if_own_term(matched[middle] - 1),
         ["commits just the entries from earlier terms"] => {
             log(before, id).partition_point(|it| *it < term) as u64
         }

@@ -48,9 +48,16 @@ fn score(number: usize, shortcut: Shortcut) -> f64 {
     })
 }
 
-/// How many points a shortcut may score above chance. The short form allows for two standard errors of its small sample.
-fn advantage_max() -> f64 {
-    if is_long() { 25.0 } else { 35.0 }
+/// Checks that no shortcut beats chance by more than 25 points. The short form allows ten more, which is two standard errors
+/// of its small sample.
+fn assert_none_pays(number: usize, shortcuts: &[(&str, Shortcut)]) {
+    let advantage_max = if is_long() { 25.0 } else { 35.0 };
+    let chance = score(number, |_, _| 0);
+    for (name, shortcut) in shortcuts {
+        let advantage = score(number, *shortcut) - chance;
+        println!("question {number}, {name}: {advantage:+.1}");
+        assert!(advantage <= advantage_max, "question {number}, {name}: {advantage:+.1}");
+    }
 }
 
 fn senders_log_or_unchanged(asked: &Asked, choice: &str) -> u64 {
@@ -97,7 +104,7 @@ fn chance_and_the_five_plainest_shortcuts_do_not_pass() {
 }
 
 #[test]
-fn no_comparison_of_the_choices_beats_chance_by_25_points() {
+fn no_comparison_of_the_choices_pays() {
     let shortcuts: [(&str, Shortcut); 4] = [
         ("most like the others", |asked, choice| {
             let words = asked
@@ -131,22 +138,77 @@ fn no_comparison_of_the_choices_beats_chance_by_25_points() {
 }
 
 #[test]
-fn neither_adding_up_a_repair_nor_avoiding_used_terms_beats_chance_by_25_points() {
-    let adding_up = score(3, |asked, choice| {
+fn no_shortcut_pays_at_an_append() {
+    let accepts_with_highest_end: Shortcut = |_, choice| {
+        let values = numbers(choice);
+        let rank = 100 * values[values.len() - 1] + 99 - values.len() as u64;
+        if choice.contains("accepts") { rank } else { 0 }
+    };
+    assert_none_pays(2, &[("accepts, with the highest last number", accepts_with_highest_end)]);
+}
+
+#[test]
+fn no_shortcut_pays_at_a_repair() {
+    let adding_up: Shortcut = |asked, choice| {
         let next_index = log(&asked.state, asked.stated[0]).len() as u64 + 1;
         u64::MAX - next_index.abs_diff(numbers(choice).iter().take(2).sum())
-    });
-    let avoiding_used_terms = score(6, |asked, choice| {
+    };
+    assert_none_pays(3, &[("the numbers that add up to nextIndex", adding_up)]);
+}
+
+#[test]
+fn no_shortcut_pays_at_a_commit() {
+    let second_highest: Shortcut = |asked, choice| {
+        let [_, _, ref values @ .., confirmed, _] = asked.stated[..] else {
+            panic!("it names a reply")
+        };
+        let matched = values[1..values.len() - 1].iter().step_by(2).copied();
+        let indexes: BTreeSet<_> = matched.chain([values[0], confirmed]).collect();
+        (indexes.iter().nth_back(1) == numbers(choice).first()).into()
+    };
+    let reply_if_high: Shortcut = |asked, choice| {
+        let [_, _, old, .., confirmed, _] = asked.stated[..] else { panic!("it names a reply") };
+        let higher = asked.question.choices.iter().filter(|it| numbers(&it.text)[0] > confirmed);
+        (numbers(choice)[0] == if higher.count() < 2 { confirmed } else { old }).into()
+    };
+    assert_none_pays(
+        4,
+        &[
+            ("the second highest index", second_highest),
+            ("the reply's index if it is high, or else commitIndex", reply_if_high),
+        ],
+    );
+}
+
+#[test]
+fn no_shortcut_pays_at_a_loss() {
+    let yes_if_highest_term_is_rare: Shortcut = |asked, choice| {
+        let terms = asked.state.servers.values().map(|it| it.memory.last_term());
+        let highest = terms.clone().max();
+        let is_rare = terms.filter(|term| Some(*term) == highest).count() == 1;
+        (is_rare == choice.starts_with("Yes")).into()
+    };
+    assert_none_pays(5, &[("yes if one log has the highest term", yes_if_highest_term_is_rare)]);
+}
+
+#[test]
+fn no_shortcut_pays_at_the_possible_logs() {
+    let avoiding_used_terms: Shortcut = |asked, choice| {
         let others = asked.state.servers.keys().filter(|id| **id != asked.stated[0]);
         let used: Vec<_> = others.flat_map(|id| log(&asked.state, *id)).collect();
         let mut terms = numbers(choice);
         terms.dedup();
         let used_count = terms.iter().filter(|term| used.contains(term)).count() as u64;
         if terms.is_sorted() { u64::MAX - used_count } else { 0 }
-    });
-    assert!(
-        adding_up.max(avoiding_used_terms) <= 25.0 + advantage_max(),
-        "{adding_up} {avoiding_used_terms}"
+    };
+    let odd_one_out: Shortcut = |asked, choice| {
+        let others = asked.question.choices.iter().filter(|it| *it.text != *choice);
+        u64::MAX
+            - others.map(|it| shared_len(&numbers(&it.text), &numbers(choice)) as u64).sum::<u64>()
+    };
+    assert_none_pays(
+        6,
+        &[("the fewest used terms", avoiding_used_terms), ("the odd one out", odd_one_out)],
     );
 }
 
@@ -178,25 +240,4 @@ fn each_case_that_defeats_a_shortcut_occurs_in_a_tenth_of_the_problems() {
     // The short form has so few problems that a share varies by several points.
     let share_min = if is_long() { 10.0 } else { 5.0 };
     assert!(cases.iter().all(|(_, share)| *share >= share_min));
-}
-
-#[test]
-fn neither_the_second_highest_index_nor_the_odd_log_out_beats_chance_by_25_points() {
-    let second_highest = score(4, |asked, choice| {
-        let [_, _, ref values @ .., confirmed, _] = asked.stated[..] else {
-            panic!("it names a reply")
-        };
-        let matched = values[1..values.len() - 1].iter().step_by(2).copied();
-        let indexes: BTreeSet<_> = matched.chain([values[0], confirmed]).collect();
-        (indexes.iter().nth_back(1) == numbers(choice).first()).into()
-    });
-    let odd_one_out = score(6, |asked, choice| {
-        let others = asked.question.choices.iter().filter(|it| *it.text != *choice);
-        u64::MAX
-            - others.map(|it| shared_len(&numbers(&it.text), &numbers(choice)) as u64).sum::<u64>()
-    });
-    assert!(
-        second_highest.max(odd_one_out) <= 25.0 + advantage_max(),
-        "{second_highest} {odd_one_out}"
-    );
 }

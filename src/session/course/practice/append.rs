@@ -34,10 +34,10 @@ enum Effect {
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let effects = [
-            (16, Effect::RejectedForTerm),
-            (18, Effect::RejectedForLog),
-            (37, Effect::AcceptedWithChange),
-            (29, Effect::AcceptedWithoutChange),
+            (19, Effect::RejectedForTerm),
+            (25, Effect::RejectedForLog),
+            (25, Effect::AcceptedWithChange),
+            (31, Effect::AcceptedWithoutChange),
         ];
         Self { asks_for_commit: rng.percent(30), effect: weighted(rng, &effects) }
     }
@@ -155,7 +155,7 @@ fn reason(arrival: &Arrival) -> String {
     match arrival.before.server(follower).log().term_at(prev.index) {
         None => format!("it has no #{}", prev.index),
         Some(term) if term == prev.term => {
-            format!("the term is not stale, and its #{} has term {term}", prev.index)
+            format!("it is in the message's term, and its #{} has term {term}", prev.index)
         }
         Some(term) => {
             format!("its #{} has term {term}, but prevLogTerm is {}", prev.index, prev.term)
@@ -253,7 +253,7 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
         if !arrival.does_prev_match() {
             logs.push((
                 prefix(&old, prev.prev()).to_vec(),
-                "deletes from a mismatch on",
+                "deletes the mismatched entries",
                 REPAIR_LESSON,
             ));
         }
@@ -283,11 +283,15 @@ fn wrong_commits(arrival: &Arrival) -> Vec<(String, Mistake)> {
         return Vec::new();
     }
     let (values, refutation) = if arrival.is_accepted() {
-        let values = vec![
-            (leader_commit, "copies leaderCommit"),
-            (covered.max(old), "commits all that the message brings"),
-            (old, "ignores leaderCommit"),
-        ];
+        // Forgetting the minimum is the most common mistake, so it is offered whenever it makes a difference.
+        let values = if leader_commit > covered {
+            vec![(leader_commit, "copies leaderCommit")]
+        } else {
+            vec![
+                (covered.max(old), "commits all that the message brings"),
+                (old, "ignores leaderCommit"),
+            ]
+        };
         (values, effect_on_commit(arrival))
     } else {
         let values = vec![(leader_commit.min(covered).max(old), "commits before the check")];

@@ -13,12 +13,14 @@ use std::collections::BTreeSet;
 const WRITES_MAX: u64 = 5;
 /// How many random runs are tried.
 const RUNS_MAX: usize = 100;
+/// How often a run that [`Reply::is_too_plain`] is rejected. Some leaders have no other runs.
+const PLAIN_REJECTED_PERCENT: u64 = 95;
 
 #[derive(Clone, Copy)]
 pub(super) struct Plan {
     effect: Effect,
-    /// How many wrong choices are below the right one.
-    lower_choices: usize,
+    /// How many choices are above the reply's index. This varies for each effect, so that it does not reveal the effect.
+    choices_above_reply: usize,
     /// If `commitIndex` rises to the reply's index, whether that equals the highest `matchIndex` so far.
     is_tied: bool,
 }
@@ -35,22 +37,23 @@ enum Effect {
 }
 
 impl Plan {
-    pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> Self {
-        // With three servers, the leader and any one follower are a majority.
-        let below_reply = if servers > 3 { 9 } else { 0 };
-        let (effect, lower_choices) = weighted(
+    pub(super) fn draw(rng: &mut SeededRng) -> Self {
+        let (effect, choices_above_reply) = weighted(
             rng,
             &[
-                (30, (Effect::HeldByTerm, 0)),
-                (below_reply / 2, (Effect::HeldByCopies, 0)),
-                (7, (Effect::HeldByCopies, 1)),
-                (below_reply, (Effect::RisesBelowReply, 1)),
-                (below_reply, (Effect::RisesBelowReply, 2)),
-                (20, (Effect::RisesToReply, 2)),
-                (20, (Effect::RisesToReply, 3)),
+                (10, (Effect::HeldByTerm, 0)),
+                (10, (Effect::HeldByTerm, 1)),
+                (19, (Effect::HeldByTerm, 2)),
+                (4, (Effect::HeldByCopies, 1)),
+                (2, (Effect::HeldByCopies, 3)),
+                (9, (Effect::RisesBelowReply, 0)),
+                (9, (Effect::RisesBelowReply, 1)),
+                (11, (Effect::RisesToReply, 0)),
+                (11, (Effect::RisesToReply, 1)),
+                (15, (Effect::RisesToReply, 2)),
             ],
         );
-        Self { effect, lower_choices, is_tied: servers > 3 && rng.percent(55) }
+        Self { effect, choices_above_reply, is_tied: rng.percent(42) }
     }
 }
 
@@ -187,20 +190,14 @@ impl Reply {
             (committing(self.highest_with(majority + 1)), "forgets the leader's own copy"),
             (self.acknowledged(), "copies the index in the reply"),
             (committing(self.highest_with(2)), "lets one follower's copy suffice"),
-            (
-                committing(self.highest_with(self.after.view().node_count())),
-                "waits for every server",
-            ),
-            (old, "does not count the reply"),
             (last, "commits all that the leader has"),
             (committing(on_majority.next()), "counts one entry beyond each matchIndex"),
-            (committing(on_majority.prev()), "takes matchIndex for the next index to send"),
+            (committing(on_majority.prev()), "confuses matchIndex with nextIndex"),
             (old.max(last_inherited), "commits just the entries from earlier terms"),
         ]
     }
 
-    /// Whether this run would make the highest or the second highest index in the question right more often than it
-    /// must be.
+    /// Whether the answer is the highest or the second highest stated index, although the plan does not require that.
     fn is_too_plain(&self, plan: Plan) -> bool {
         let right = self.new_commit();
         let leader = self.before.server(self.leader);
@@ -210,29 +207,33 @@ impl Reply {
         stated.insert(self.acknowledged());
         let is_second_highest = stated.range(right.next()..).count() == 1;
         match plan.effect {
-            Effect::RisesBelowReply => false,
+            Effect::RisesBelowReply | Effect::HeldByCopies => false,
             Effect::RisesToReply => is_highest_match != plan.is_tied,
-            Effect::HeldByCopies => is_highest_match,
             Effect::HeldByTerm => is_highest_match || is_second_highest,
         }
     }
 
     fn choices(&self, plan: Plan, rng: &mut SeededRng) -> Option<Choices> {
         let right = self.new_commit();
-        if self.effect() != plan.effect || (self.is_too_plain(plan) && rng.percent(95)) {
+        if self.effect() != plan.effect
+            || (self.is_too_plain(plan) && rng.percent(PLAIN_REJECTED_PERCENT))
+        {
             return None;
         }
         let mut values = self.mistaken_values();
         values.sort_by_key(|(value, _)| *value);
         values.dedup_by_key(|(value, _)| *value);
         let mut values = shuffled(rng, values);
-        // These three are offered even if they are wrong, or else offering them would show that they are right.
-        let obvious =
-            [self.old_commit(), self.acknowledged(), self.highest_with(self.copies_needed())];
+        // Prefer these as wrong choices. If they appeared only when right, they would reveal the answer.
+        let reply = self.acknowledged();
+        let obvious = [self.old_commit(), reply, self.highest_with(self.copies_needed())];
         values.sort_by_key(|(value, _)| !obvious.contains(value));
-        let lower = values.iter().filter(|(value, _)| *value < right).take(plan.lower_choices);
-        let higher = values.iter().filter(|(value, _)| *value > right);
-        let wrong = lower.chain(higher.take(WRONG_CHOICES - plan.lower_choices));
+        values.retain(|(value, _)| *value != right);
+        let higher_count = plan.choices_above_reply.checked_sub(usize::from(right > reply))?;
+        let (higher, lower): (Vec<_>, Vec<_>) =
+            values.iter().partition(|(value, _)| *value > reply);
+        let lower = lower.into_iter().take(WRONG_CHOICES - higher_count);
+        let wrong = lower.chain(higher.into_iter().take(higher_count));
         let wrong: Vec<_> =
             wrong.map(|&(value, name)| (choice(value), self.mistake(value, name))).collect();
         (wrong.len() == WRONG_CHOICES).then(|| Choices::new(&choice(right), wrong))

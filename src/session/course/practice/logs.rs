@@ -6,14 +6,16 @@ use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::{LogTree, Round};
 use std::ops::RangeInclusive;
 
+/// With three servers, nearly all logs that suit the other questions would give the fifth one the same answer.
+const SERVERS: usize = 5;
 pub(super) const ENTRIES_MAX: u64 = 7;
 /// The number of terms that have passed. A question may begin three more, which still have a single digit.
 const TERMS: RangeInclusive<u64> = 5..=6;
 const APPENDED_MAX: u64 = 3;
 
 /// Returns logs, none of them empty, and the term that all servers have reached.
-pub(super) fn draw(servers: usize, rng: &mut SeededRng) -> (LogTree, Term) {
-    let mut tree = LogTree::empty(servers);
+pub(super) fn draw(rng: &mut SeededRng) -> (LogTree, Term) {
+    let mut tree = LogTree::empty(SERVERS);
     let last_term = rng.range(TERMS);
     for term in (1..=last_term).map(Term) {
         play_term(&mut tree, term, rng);

@@ -17,6 +17,8 @@ pub(super) struct Plan {
     /// Whether some log has a higher term at the entry's index.
     has_higher_term_in_column: bool,
     has_holder_ending_in_its_term: bool,
+    /// Whether only one log has the highest term.
+    is_last_term_rare: bool,
     threat: Threat,
 }
 
@@ -41,7 +43,14 @@ impl Plan {
             (false, false) => weighted(rng, &[(1, Threat::Unclear), (1, Threat::Low)]),
         };
         let has_holder_ending_in_its_term = threat == Threat::Low || (is_lost && rng.percent(50));
-        Self { is_lost, has_higher_term_in_column, has_holder_ending_in_its_term, threat }
+        let is_last_term_rare = rng.percent(50);
+        Self {
+            is_lost,
+            has_higher_term_in_column,
+            has_holder_ending_in_its_term,
+            is_last_term_rare,
+            threat,
+        }
     }
 
     /// Returns a plan with the same answer, which more logs suit.
@@ -49,7 +58,8 @@ impl Plan {
         let is_plainly_safe = !self.is_lost && !self.has_higher_term_in_column;
         Self {
             has_holder_ending_in_its_term: self.is_lost || is_plainly_safe,
-            threat: if is_plainly_safe { Threat::Low } else { self.threat },
+            is_last_term_rare: self.is_lost,
+            threat: if is_plainly_safe { Threat::Low } else { Threat::Unclear },
             ..self
         }
     }
@@ -62,7 +72,8 @@ pub(super) struct Case {
     pub(super) holders: NodeSet,
     /// The server with the most up-to-date log that lacks the entry.
     rival: NodeId,
-    /// If the entry is safe, the entry that proves it: see [`is_guard`]. That is the entry itself, or one that follows it.
+    /// If the entry is safe, the first entry from it on that proves this. A majority has that entry, and every log without it
+    /// is less up-to-date than any log with it. So every later leader has it, and all entries before it.
     guard: Option<LogEnd>,
 }
 
@@ -70,23 +81,23 @@ impl Case {
     /// Picks an entry that suits the plan. Entries whose fate takes several elections to explain are left out, because
     /// the reason would not fit on a page.
     pub(super) fn draw(tree: &LogTree, plan: Plan, rng: &mut SeededRng) -> Option<Self> {
-        // Any two majorities share a server, so all entries on a majority are in one log.
-        let ends = tree
-            .logs
-            .iter()
-            .flat_map(|log| tree.logs.iter().map(|other| tree.common_prefix(*log, *other)));
-        let needed = tree.votes(NodeId(1)).needed();
-        let last = ends.filter(|end| holders(tree, *end).len() >= needed).max()?;
-        let entries: Vec<_> =
-            (1..=last.index.0).map(|index| tree.entry_at(last, Index(index))).collect();
-        let cases = entries.iter().enumerate().filter_map(|(position, &entry)| {
+        // Most logs are rejected, so the quickest test comes first.
+        if is_last_term_rare(tree) != plan.is_last_term_rare {
+            return None;
+        }
+        let last = last_on_majority(tree)?;
+        let entries = (1..=last.index.0).rev().map(|index| tree.entry_at(last, Index(index)));
+        let mut guard = None;
+        let cases = entries.map_while(|entry| {
             let holders = holders(tree, entry);
             let others = tree.servers().filter(|it| !holders.contains(*it));
             let rival = others.max_by_key(|server| tree.log(*server))?;
-            let guard = entries[position..].iter().copied().find(|it| is_guard(tree, *it));
-            let is_simple = guard.is_some() || tree.votes(rival).is_enough();
-            is_simple.then_some(Self { entry, holders, rival, guard })
+            if tree.log(rival) < entry {
+                guard = Some(entry);
+            }
+            Some(Self { entry, holders, rival, guard })
         });
+        let cases = cases.filter(|it| it.guard.is_some() || tree.votes(it.rival).is_enough());
         pick(rng, cases.filter(|case| case.plan(tree) == plan))
     }
 
@@ -105,6 +116,7 @@ impl Case {
             is_lost: self.guard.is_none(),
             has_higher_term_in_column: logs.any(|log| tree.entry_at(*log, index).term > term),
             has_holder_ending_in_its_term: self.holders.iter().any(|it| tree.log(it).term == term),
+            is_last_term_rare: is_last_term_rare(tree),
             threat,
         }
     }
@@ -179,12 +191,24 @@ impl Case {
     }
 }
 
-fn holders(tree: &LogTree, entry: LogEnd) -> NodeSet {
-    tree.servers_where(|log| tree.has(log, entry))
+fn is_last_term_rare(tree: &LogTree) -> bool {
+    let last_term = tree.last_term();
+    tree.logs.iter().filter(|log| log.term == last_term).count() == 1
 }
 
-/// Whether every log without this entry is less up-to-date than any log with it. If a majority has such an entry, then
-/// every later leader has it, and all entries before it.
-fn is_guard(tree: &LogTree, entry: LogEnd) -> bool {
-    tree.logs.iter().all(|log| *log < entry || tree.has(*log, entry))
+/// The last entry that a majority has. Any two majorities share a server, so its log has all other such entries too.
+fn last_on_majority(tree: &LogTree) -> Option<LogEnd> {
+    let needed = tree.votes(NodeId(1)).needed();
+    // Every majority includes one of these logs.
+    let logs = tree.logs[needed - 1..].iter();
+    let ends = logs.map(|log| {
+        let mut shared: Vec<_> = tree.logs.iter().map(|it| tree.common_prefix(*log, *it)).collect();
+        shared.sort_unstable();
+        shared[shared.len() - needed]
+    });
+    ends.max()
+}
+
+fn holders(tree: &LogTree, entry: LogEnd) -> NodeSet {
+    tree.servers_where(|log| tree.has(log, entry))
 }

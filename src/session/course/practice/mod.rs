@@ -147,7 +147,7 @@ impl Problem {
     fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, Vec<Draft>)> {
         let mut failed_runs = 0;
         for _ in 0..LOGS_PER_PLAN_MAX {
-            let (tree, term) = logs::draw(plan.servers, rng);
+            let (tree, term) = logs::draw(rng);
             let Some(cast) = Cast::draw(&tree, plan, rng) else { continue };
             let header = self.header(&tree, term);
             match plan.write_questions(&tree, &cast, &Draft::new(&header), rng) {

@@ -10,12 +10,11 @@ use crate::sim::explain::logs::LogTree;
 
 /// How many random runs are tried for the question about an `AppendEntries`.
 const APPEND_RUNS_MAX: usize = 12;
-/// After this many failed plans, the fifth question settles for logs that are more common.
+/// After this many failed plans, the fifth question accepts more kinds of logs.
 const FAILURES_BEFORE_RELAXING: usize = 5;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
 pub(super) struct Plan {
-    pub(super) servers: usize,
     votes: votes::Plan,
     append: append::Plan,
     repair: repair::Plan,
@@ -40,13 +39,11 @@ pub(super) struct Cast<'a> {
 
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        let servers = if rng.percent(50) { 5 } else { 3 };
         Self {
-            servers,
             votes: votes::Plan::draw(rng),
             append: append::Plan::draw(rng),
             repair: repair::Plan::draw(rng),
-            commit: commit::Plan::draw(servers, rng),
+            commit: commit::Plan::draw(rng),
             loss: loss::Plan::draw(rng),
             failures: 0,
         }
@@ -54,9 +51,6 @@ impl Plan {
 
     /// Returns the plan to try if no logs suited this one. It changes as little as it can, so that the answers stay balanced.
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
-        if self.servers < 5 {
-            return Self { servers: 5, commit: commit::Plan::draw(5, rng), ..self };
-        }
         let failures = self.failures + 1;
         let loss =
             if failures < FAILURES_BEFORE_RELAXING { self.loss } else { self.loss.relaxed() };

@@ -19,8 +19,64 @@ const SEARCH_WORK: u64 = 100_000;
 const LESSON: &str = "log-conflict-repair";
 
 type Log = Vec<Term>;
+
 /// What a student can count in a log at a glance, without any rule of Raft.
-type Appearance = [usize; 8];
+#[derive(Clone, Copy)]
+struct Appearance {
+    /// The length of the longest beginning that a shown log shares.
+    shared: usize,
+    /// How many of its terms are in the other servers' logs.
+    used_terms: usize,
+    other_counts: [usize; 6],
+}
+
+impl Appearance {
+    fn distance(self, other: Self) -> usize {
+        let counts = self.other_counts.into_iter().zip(other.other_counts);
+        2 * self.shared.abs_diff(other.shared)
+            + 2 * self.used_terms.abs_diff(other.used_terms)
+            + counts.map(|(own, others)| own.abs_diff(others)).sum::<usize>()
+    }
+}
+
+/// What a wrong choice must be like. A log that can occur tends to share a longer beginning with a shown log, and to use
+/// fewer of their terms, so some wrong choices must outdo the right one in these respects.
+#[derive(Clone, Copy)]
+enum Decoy {
+    DecreasingTerms,
+    LongerSharedBeginning,
+    FewerUsedTerms,
+    Any,
+}
+
+impl Decoy {
+    fn draw(rng: &mut SeededRng) -> [Self; WRONG_CHOICES] {
+        // Decreasing terms are easy to see, so they are not always offered, and never twice.
+        let percents = [
+            (Self::FewerUsedTerms, 65),
+            (Self::LongerSharedBeginning, 80),
+            (Self::DecreasingTerms, 20),
+        ];
+        percents.map(|(decoy, percent)| if rng.percent(percent) { decoy } else { Self::Any })
+    }
+
+    fn suits(self, wrong: &FlawedLog<'_>, right: Appearance) -> bool {
+        let decreases = matches!(wrong.flaw, Flaw::Decreases(_));
+        match self {
+            Self::DecreasingTerms => decreases,
+            _ if decreases => false,
+            Self::LongerSharedBeginning => wrong.appearance.shared > right.shared,
+            Self::FewerUsedTerms => wrong.appearance.used_terms < right.used_terms,
+            Self::Any => true,
+        }
+    }
+}
+
+struct FlawedLog<'a> {
+    log: &'a Log,
+    flaw: Flaw,
+    appearance: Appearance,
+}
 
 /// Why a log cannot occur beside the others.
 #[derive(Clone, Copy)]
@@ -39,7 +95,7 @@ impl Flaw {
             Self::Decreases(index) => (
                 "lets the terms in a log decrease",
                 format!(
-                    "#{index} has a lower term than #{}, but a leader has no entry from a later term than its own",
+                    "#{index} has a lower term than #{}, but a leader appends only entries from its own term, which is the highest in its log",
                     index.prev()
                 ),
             ),
@@ -53,8 +109,8 @@ impl Flaw {
             Self::BeginsTwice { other, term, own_first, others_first } => (
                 "begins one term at two indexes",
                 format!(
-                    "Term {term} had only one leader, and {other}'s log shows that its first entry was #{others_first}, not \
-                     #{own_first}"
+                    "Term {term} had only one leader, and {other}'s log shows that this term began at #{others_first}, not \
+                     at #{own_first}"
                 ),
             ),
         };
@@ -149,68 +205,63 @@ impl Puzzle {
         LogTree::new(&runs).is_ok_and(|tree| tree.is_found_by(self.term, SEARCH_WORK))
     }
 
-    /// The weights balance two shortcuts: picking the longest shared beginning, and avoiding the terms of the other logs.
     fn appearance(&self, log: &[Term]) -> Appearance {
         let shared = log.len() - self.novel_entries(log);
         let last = log[log.len() - 1];
         let others = self.shown.iter().enumerate().filter(|(slot, _)| *slot != self.server.slot());
         let is_elsewhere = |term: Term| others.clone().any(|(_, other)| other.contains(&term));
         let runs = run_ends(log);
-        [
-            log.len(),
-            5 * shared,
+        let last_run_len = log.iter().filter(|term| **term == last).count();
+        let used_terms = runs.iter().filter(|run| is_elsewhere(run.term)).count();
+        let extends_shared_term = log[shared] == log[shared - 1];
+        let other_counts = [
+            4 * log.len(),
             runs.len(),
-            log.iter().filter(|term| **term == last).count(),
+            4 * last_run_len,
             usize::from(last == self.term),
-            4 * runs.iter().filter(|run| is_elsewhere(run.term)).count(),
-            2 * usize::from(is_elsewhere(last)),
-            usize::from(log[shared] == log[shared - 1]),
-        ]
+            4 * usize::from(is_elsewhere(last)),
+            usize::from(extends_shared_term),
+        ];
+        Appearance { shared, used_terms, other_counts }
     }
 
-    /// Picks a log that can occur, and the three flawed ones that look most like it. Returns its text, and all choices.
+    /// Picks a log that can occur, and three flawed ones that look like it. Returns its text, and all choices.
     fn choose(&self, logs: &[Log], rng: &mut SeededRng) -> Option<(String, Choices)> {
-        let flawed =
-            logs.iter().filter_map(|log| Some((log, self.flaw(log)?, self.appearance(log))));
+        let flawed = logs.iter().filter_map(|log| {
+            Some(FlawedLog { log, flaw: self.flaw(log)?, appearance: self.appearance(log) })
+        });
         let flawed: Vec<_> = flawed.collect();
-        // Decreasing terms are easy to see, so they are not always offered, and never twice.
-        let decreasing_count = usize::from(rng.percent(20));
-        // The nearest flawed logs tend to begin alike, which would make the right one stand out. Never allowing that would
-        // reveal it too.
-        let may_begin_alike = rng.percent(55);
-        let mut sets = Vec::new();
-        for right in logs.iter().filter(|log| self.flaw(log).is_none()) {
+        let decoys = Decoy::draw(rng);
+        let sets = logs.iter().filter(|log| self.flaw(log).is_none()).filter_map(|right| {
             let wanted = self.appearance(right);
-            let mut nearest: Vec<_> =
-                flawed.iter().map(|(log, flaw, it)| (distance(*it, wanted), *log, *flaw)).collect();
-            nearest.sort_by_key(|(distance, ..)| *distance);
-            let (decreasing, subtle): (Vec<_>, Vec<_>) =
-                nearest.into_iter().partition(|(.., flaw)| matches!(flaw, Flaw::Decreases(_)));
-            let mut wrong: Vec<_> = decreasing.into_iter().take(decreasing_count).collect();
-            for (distance, log, flaw) in subtle {
-                let mut shared = wrong.iter().map(|(_, other, _)| last_shared(log, other));
-                if wrong.len() < WRONG_CHOICES
-                    && (may_begin_alike || shared.all(|it| it <= last_shared(log, right)))
-                {
-                    wrong.push((distance, log, flaw));
-                }
-            }
-            if let Ok(wrong) = <[_; WRONG_CHOICES]>::try_from(wrong) {
-                sets.push((right, wrong));
-            }
-        }
-        sets.sort_by_key(|(_, wrong)| wrong.iter().map(|(distance, ..)| distance).sum::<usize>());
-        let (right, wrong) =
-            sets.into_iter().take(SEARCHES_MAX).find(|(right, _)| self.can_occur(right))?;
+            let wrong = nearest(&flawed, decoys, wanted)?;
+            let distance: usize = wrong.iter().map(|it| it.appearance.distance(wanted)).sum();
+            Some((distance, right, wrong))
+        });
+        let mut sets: Vec<_> = sets.collect();
+        sets.sort_by_key(|(distance, ..)| *distance);
+        let (_, right, wrong) =
+            sets.into_iter().take(SEARCHES_MAX).find(|(_, right, _)| self.can_occur(right))?;
         let right = term_list(right);
-        let choices =
-            Choices::new(&right, wrong.map(|(_, log, flaw)| (term_list(log), flaw.mistake())));
+        let wrong = wrong.into_iter().map(|it| (term_list(it.log), it.flaw.mistake()));
+        let choices = Choices::new(&right, wrong);
         Some((right, choices))
     }
 }
 
-fn distance(left: Appearance, right: Appearance) -> usize {
-    left.into_iter().zip(right).map(|(left, right)| left.abs_diff(right)).sum()
+/// Picks a different log for each decoy, as similar to the right one as possible. Returns `None` if a decoy has none.
+fn nearest<'a>(
+    flawed: &'a [FlawedLog<'a>],
+    decoys: [Decoy; WRONG_CHOICES],
+    right: Appearance,
+) -> Option<Vec<&'a FlawedLog<'a>>> {
+    let mut picked: Vec<&FlawedLog<'_>> = Vec::new();
+    for decoy in decoys {
+        let unused = flawed.iter().filter(|it| picked.iter().all(|other| other.log != it.log));
+        let suitable = unused.filter(|it| decoy.suits(it, right));
+        picked.push(suitable.min_by_key(|it| it.appearance.distance(right))?);
+    }
+    Some(picked)
 }
 
 fn first_of(term: Term, log: &[Term]) -> Option<Index> {

@@ -71,8 +71,7 @@ impl<'a> Election<'a> {
         let others = || tree.servers().filter(|it| *it != candidate);
         let rival = plan.belief_about_votes.and_then(|_| pick(rng, others()));
         let mut rival_votes = NodeSet::from_iter(rival);
-        // The rival must stay below a majority.
-        if let Some(rival) = rival.filter(|it| tree.votes(*it).needed() > 2) {
+        if let Some(rival) = rival {
             let voters = others().filter(|it| *it != rival && tree.log(*it) <= tree.log(rival));
             rival_votes.insert(pick(rng, voters)?);
         }
@@ -180,21 +179,15 @@ impl<'a> Election<'a> {
     fn run_rival(self, draft: &mut Draft) -> String {
         let Some(rival) = self.rival else { return String::new() };
         draft.act(format!("elect {rival}"));
-        for voter in self.rival_votes.iter().filter(|it| *it != rival) {
-            draft.deliver(rival, voter);
-            draft.deliver(voter, rival);
-        }
+        let voter = self.rival_votes.iter().find(|it| *it != rival).expect("it has one voter");
+        draft.deliver(rival, voter);
+        draft.deliver(voter, rival);
         if !self.is_in_rivals_term() {
             draft.act(format!("elect {}", self.candidate));
         }
         draft.drop_messages();
         let term = draft.term(rival);
-        match self.rival_votes.iter().find(|it| *it != rival) {
-            Some(voter) => {
-                format!("{rival} is a candidate in term {term}, with its own vote and {voter}'s. ")
-            }
-            None => format!("{rival} is a candidate in term {term}, with only its own vote. "),
-        }
+        format!("{rival} is a candidate in term {term}, with its own vote and {voter}'s. ")
     }
 
     pub(super) fn question(self, start: &Draft, rng: &mut SeededRng) -> Draft {
@@ -202,8 +195,13 @@ impl<'a> Election<'a> {
         let mut draft = start.clone();
         let rival = self.run_rival(&mut draft);
         draft.act(format!("elect {candidate}"));
+        let campaigns = if self.beliefs.contains(&Belief::OldVoteCounts) {
+            "times out twice, and so campaigns"
+        } else {
+            "starts an election"
+        };
         let question = format!(
-            "{rival}[{candidate}] starts an election for term {}. Its requests and their replies arrive, and nothing else \
+            "{rival}[{candidate}] {campaigns} for term {}. Its requests and their replies arrive, and nothing else \
              happens. Which other servers vote for {candidate}, and does {candidate} win?",
             draft.term(candidate)
         );
