@@ -233,6 +233,12 @@ impl<'a> Narrator<'a> {
         if self.is_lesson() { self.last_event_of_previous_text() } else { EventId::default() }
     }
 
+    /// The last event before the text at this index, which the play must have reached.
+    #[cfg(feature = "tui")]
+    pub(in crate::session) fn last_event_before(self, text: usize) -> EventId {
+        self.story.last_event(text + 1)
+    }
+
     /// The last event that the previous text describes. Later events belong to the current text or, during playback, to
     /// the upcoming one.
     pub(crate) fn last_event_of_previous_text(self) -> EventId {

@@ -182,7 +182,8 @@ pub(super) fn last_action(simulation: &Simulation) -> EventId {
 impl<'a> View<'a> {
     /// The entries that are drawn as deleted from a server's log.
     pub(crate) fn deletion(&self, node: NodeView<'a>) -> Option<Deletion<'a>> {
-        let removal = node.removals()?.newest()?;
+        let removal =
+            node.removals()?.newest().filter(|it| it.event > self.shows().deletions_after)?;
         let is_fresh = self.is_fresh(removal.tick);
         let is_undisturbed =
             || node.log().last() == removal.log_end && self.last_action() <= removal.event;

@@ -3,7 +3,7 @@
 use crate::support::effort::short_or_long;
 use crate::support::practice::{problems, questions};
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::assert_reads;
+use crate::support::window::lessons::{assert_reads, reading_text};
 use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question};
@@ -198,4 +198,26 @@ fn an_append_in_flight_shows_no_placeholder_command() {
             window.keys("PgDn");
         }
     }
+}
+
+/// A deletion on the way to question 2 can be the answer to question 3, or be taken for an effect of the message.
+#[test]
+fn only_the_deletions_after_a_question_are_shown() {
+    let mut shown_count = 0;
+    for (_, play) in &problems()[..60] {
+        let mut window = TestWindow::at_play(OpenPlay::named("", play.clone())).sized(120, 30);
+        for question in questions(play).into_iter().take(4) {
+            window.press_until("PgDn", |it| it.is_at_question());
+            window.misses("✗");
+            window.keys(&ANSWER_LETTERS[question.right].to_lowercase().to_string());
+            let answer = reading_text(&mut window);
+            if answer.contains("it deletes #") || answer.contains("it deleted #") {
+                window.sees("✗");
+                shown_count += 1;
+            } else {
+                window.misses("✗");
+            }
+        }
+    }
+    assert!(shown_count > 0);
 }

@@ -8,6 +8,8 @@ use crate::session::course::results::FirstTry;
 use crate::session::story::narrator::Narrator;
 use crate::session::{Feed, Page};
 use crate::sim::cluster::event::ClusterEvent;
+#[cfg(feature = "tui")]
+use crate::sim::cluster::event::EventId;
 use crate::sim::history::Remark;
 use crate::sim::play::condition::Condition;
 use crate::sim::play::evaluate::holds;
@@ -117,6 +119,22 @@ impl<'a> Quiz<'a> {
             Some(condition) => newest_first.find(|event| satisfies(event, condition, run)),
             None => newest_first.find(|event| event.row().notable),
         }
+    }
+
+    /// The last of the events that only set up a question, if this page leads to that question, asks it or answers it.
+    #[cfg(feature = "tui")]
+    pub(crate) fn last_event_of_setup(self, page: Page) -> Option<EventId> {
+        let question = match page {
+            Page::Way(Some(text)) if self.question(text).is_some() => {
+                return Some(self.narrator.history.view().last_event());
+            }
+            Page::Question(question) => question,
+            Page::Way(Some(answer)) | Page::Reply(answer) | Page::Text(answer) => {
+                self.question_index(answer)?
+            }
+            _ => return None,
+        };
+        Some(self.narrator.last_event_before(question))
     }
 
     /// Whether the open play asks questions, as lessons do. Challenges and exercises only set tasks.
