@@ -34,7 +34,7 @@ const COMMANDS_THAT_YIELD: [&str; 6] =
 
 /// Words with which a student may look for the lessons.
 const COURSE_WORDS: &str = "challenge challenges course exam exams exercise exercises homework lesson problem problems progress \
-    quiz quizzes study tour tutor tutorial tutorials";
+    quiz quizzes results revise score study tour tutor tutorial tutorials";
 const COURSE_ADVICE: &str = "`granary-tui lessons` lists the lessons and challenges, `granary-tui lesson 1` or \
     `granary-tui challenge 1` opens one, `granary-tui practice` opens an exam problem, and the key L in the window \
     shows your progress";
@@ -103,6 +103,7 @@ pub enum CliCommand {
     ///
     /// `practice 41` works wherever a play's name does. `granary-tui practice 41 --hand-out` prints a worksheet,
     /// `granary-tui practice 41 --guide` prints its key, and `granary-tui plays practice 41` prints the play.
+    /// `granary-tui help teach` shows how to make a different sheet for each student.
     Practice {
         /// The problem's number [default: a random one]
         number: Option<String>,

@@ -118,6 +118,8 @@ fn the_help_lists_lesson_challenge_and_practice_before_the_options() {
 fn a_guessed_command_says_what_to_type() {
     for (line, advice) in [
         ("problem 42", "`granary-tui practice`"),
+        ("results", "the key L"),
+        ("revise", "the key L"),
         ("worksheet 5", "lessons --hand-out practice 41"),
         ("--guide", "lessons --guide practice 41"),
         ("practice 7 --answer-key", "lessons --guide practice 41"),

@@ -64,6 +64,17 @@ fn the_printed_command_reopens_a_problem_that_is_at_its_starting_logs() {
 }
 
 #[test]
+fn opening_a_problem_mentions_the_unfinished_one() {
+    let folder = Folder::with(&[]);
+    quit(at_question(&folder, 41).0);
+    for words in [&["practice"][..], &["practice", "41"]] {
+        let mut pty = open(&folder, words);
+        pty.wait_for("practice 41 is unfinished");
+        quit(pty);
+    }
+}
+
+#[test]
 fn several_windows_count_each_first_answer_once_even_if_they_quit_at_once() {
     let folder = Folder::with(&[("granary/course", b"figure-8 3/19\nof a later version\n")]);
     let windows = [41, 41, 42].map(|number| at_question(&folder, number));

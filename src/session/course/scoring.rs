@@ -75,6 +75,10 @@ impl ProblemResult {
         simulation
     }
 
+    fn is_for_same_text(&self, other: &Self) -> bool {
+        self.problem == other.problem && self.checksum == other.checksum
+    }
+
     fn is_finished(&self) -> bool {
         self.texts.told >= self.texts.all
     }
@@ -83,9 +87,7 @@ impl ProblemResult {
 impl CourseProgress {
     /// Merges a result into the problem's record. A try that is already recorded stays as it is.
     pub(crate) fn record_result(&mut self, result: &ProblemResult) {
-        let is_same =
-            |it: &ProblemResult| it.problem == result.problem && it.checksum == result.checksum;
-        let Some(index) = self.problems.iter().position(is_same) else {
+        let Some(index) = self.problems.iter().position(|it| it.is_for_same_text(result)) else {
             self.problems.push(result.clone());
             return;
         };
@@ -103,6 +105,11 @@ impl CourseProgress {
         self.problems.push(saved);
     }
 
+    /// Whether the totals count other tries than these, from an earlier attempt at the same problem.
+    pub(crate) fn has_other_tries(&self, result: &ProblemResult) -> bool {
+        self.problems.iter().any(|it| it.is_for_same_text(result) && it.tries != result.tries)
+    }
+
     /// The latest problem, if it is unfinished and this release has the same text for it. Finding that out means
     /// generating the problem, which is too slow to do for every frame.
     pub(crate) fn unfinished_problem(&self) -> Option<&ProblemResult> {
@@ -114,12 +121,16 @@ impl CourseProgress {
         Score::of(self.problems.iter().flat_map(|result| &result.tries))
     }
 
-    /// The kind of question with the most wrong answers. In a tie, it is the one that is asked first.
+    /// The kind of question with the most wrong answers. In a tie, it is the one that was missed last.
     pub(crate) fn most_missed(&self) -> Option<(&'static Topic, Score)> {
-        let scores = TOPICS.iter().enumerate().map(|(index, topic)| {
-            (topic, Score::of(self.problems.iter().filter_map(|result| result.tries.get(index))))
+        let missed = TOPICS.iter().enumerate().filter_map(|(index, topic)| {
+            let tries = self.problems.iter().map(|result| result.tries.get(index));
+            let last_miss = tries.clone().rposition(|it| matches!(it, Some(FirstTry::Wrong(_))))?;
+            Some((topic, Score::of(tries.flatten()), last_miss))
         });
-        scores.rev().filter(|(_, score)| score.wrong > 0).max_by_key(|(_, score)| score.wrong)
+        // Within one problem, the first question wins a tie.
+        let most = missed.rev().max_by_key(|(_, score, last_miss)| (score.wrong, *last_miss));
+        most.map(|(topic, score, _)| (topic, score))
     }
 }
 

@@ -94,11 +94,12 @@ fn a_repeated_problem_has_its_own_score_but_does_not_change_the_totals() {
     let mut window = at_problem();
     let count = question_count(&window);
     answer(&mut window, &vec![WRONG; count]);
-    finish(&mut window).line("practice 42");
+    finish(&mut window).misses("totals").line("practice 42");
     answer(&mut window, &[RIGHT]);
     let mut window = with_course(&course_text(&mut window));
     answer(window.line("practice 41"), &vec![RIGHT; count]);
     assert_reads(finish(&mut window), &format!("You answered {count} of the {count} "));
+    assert_reads(&mut window, "Your totals count only your first attempt at this problem.");
     select_row(&mut window).sees(&format!(" 1 of {} right", count + 1));
     assert_reads(&mut window, "Enter continues practice 42");
 }
@@ -168,6 +169,16 @@ fn the_list_names_the_kind_of_question_that_was_missed_most_and_its_lesson() {
             );
             assert_reads(&mut window, "type :practice for a new problem.");
         }
+    }
+}
+
+#[test]
+fn of_two_kinds_that_were_missed_equally_often_the_list_names_the_more_recent() {
+    let first = "practice 1 0000abcd 9/9 wrong=1 right=1 right=1\n";
+    let second = "practice 2 0000abcd 9/9 right=1 right=1 wrong=1\n";
+    for (text, lesson) in [([first, second], 10), ([second, first], 9)] {
+        let mut window = with_course(&text.concat());
+        assert_reads(select_row(&mut window), &format!("Revise lesson {lesson}:"));
     }
 }
 

@@ -28,11 +28,11 @@ pub fn print(app: App, run_files: &mut RunFiles) {
         }
         simulation.stop();
         // A practice problem returns to its starting logs before each question.
-        let is_at_start = simulation.history().is_at_start()
+        let was_at_start = simulation.history().is_at_start()
             && position_in_problem(&simulation).is_none_or(|statements| statements == 0);
         // A user who reset the run and did nothing since wants the run from before the reset.
-        let was_reset = is_at_start && simulation.undo().unwrap_or(false);
-        let is_untouched = is_at_start && simulation.history().is_at_start();
+        let was_reset = was_at_start && simulation.undo().unwrap_or(false);
+        let is_untouched = was_at_start && simulation.history().is_at_start();
         let is_needed = if is_current {
             // Print nothing for an untouched first run: the user's original command reopens it, unless it picked a
             // problem at random.

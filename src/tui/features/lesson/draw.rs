@@ -230,7 +230,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     if shows_all_replies {
         rows.extend(reply_rows(simulation, position, guess));
     }
-    if let Some(score) = score::text(simulation).filter(|_| !view.ui.presents) {
+    if let Some(score) = score::text(view).filter(|_| !view.ui.presents) {
         rows.extend([SheetRow::blank(), SheetRow::Text(score)]);
     }
     rows

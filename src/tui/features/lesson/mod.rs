@@ -7,7 +7,7 @@ pub(crate) mod draw;
 pub(crate) mod hand_in;
 pub(crate) mod keys;
 pub(crate) mod questions;
-mod score;
+pub(crate) mod score;
 mod solution;
 mod task_rows;
 pub(crate) mod tasks;

@@ -1,11 +1,12 @@
 //! Records the student's result in the open practice problem, and puts it into words for the last page.
 
 use crate::raft::text::join_with;
-use crate::session::Simulation;
+use crate::session::Page;
 use crate::session::course::practice::is_problem;
 use crate::session::course::results::{FirstTry, ProblemResult};
 use crate::session::course::scoring::Score;
 use crate::tui::state::App;
+use crate::tui::view_model::View;
 
 pub(super) fn record(app: &mut App) {
     let Some(result) = ProblemResult::of(&app.simulation) else { return };
@@ -13,8 +14,23 @@ pub(super) fn record(app: &mut App) {
     app.unsaved_results.push(result);
 }
 
+/// Tells a student who has just opened a problem how to continue the unfinished one instead.
+pub(crate) fn mention_unfinished_problem(app: &mut App) {
+    let is_at_new_problem = app.simulation.page() == Some(Page::Introduction)
+        && app.simulation.play().is_some_and(|(open, _)| is_problem(&open.play));
+    if is_at_new_problem
+        && let Some(result) = app.ui.preferences.course.progress.unfinished_problem()
+    {
+        let problem = result.problem;
+        app.ui.say_as_fallback(format!(
+            "{problem} is unfinished: the practice row of L continues it"
+        ));
+    }
+}
+
 /// The score, if the page is the last one of a practice problem.
-pub(super) fn text(simulation: &Simulation) -> Option<String> {
+pub(super) fn text(view: &View<'_>) -> Option<String> {
+    let simulation = view.simulation;
     simulation.text_counts().filter(|texts| texts.told == texts.all)?;
     simulation.play().filter(|(open, _)| is_problem(&open.play))?;
     let tries = simulation.quiz().first_tries();
@@ -40,7 +56,10 @@ pub(super) fn text(simulation: &Simulation) -> Option<String> {
         [number] => Some(format!("Question {number} counts as not answered.")),
         _ => Some(format!("Questions {} count as not answered.", join_with("and", unanswered))),
     });
-    if simulation.quiz().has_changed_guess() {
+    let progress = &view.ui.preferences.course.progress;
+    if ProblemResult::of(simulation).is_some_and(|result| progress.has_other_tries(&result)) {
+        sentences.push("Your totals count only your first attempt at this problem.".to_owned());
+    } else if simulation.quiz().has_changed_guess() {
         sentences.push("Only your first try at a question counts.".to_owned());
     }
     Some(sentences.join(" "))

@@ -14,7 +14,7 @@ use crate::session::reloading::{self, PlayFile, Version};
 use crate::session::{CourseProgress, LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
-use crate::tui::features::help;
+use crate::tui::features::{help, lesson};
 use crate::tui::frontends::window::{Device, Window};
 use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane};
@@ -84,6 +84,7 @@ pub fn run(
     };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
+    lesson::score::mention_unfinished_problem(&mut window.app);
     // The app may be inconsistent after a panic, but only its list of actions is used then.
     let reason = match catch_unwind(AssertUnwindSafe(|| event_loop(&mut window, fetch_news))) {
         Ok(Ok(())) => ExitReason::Quit,
