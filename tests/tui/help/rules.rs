@@ -100,3 +100,24 @@ fn a_question_about_a_fault_that_raft_handles_does_not_begin_with_a_rule() {
         assert!(!search_help(question, 1000)[1].contains("Rule: "), "{question}");
     }
 }
+
+#[test]
+fn a_request_for_instructions_is_not_taken_for_a_what_if_question() {
+    for question in ["how would i crash a server", "how do i crash a server"] {
+        let lines = search_help(question, 1000);
+        assert!(lines[1].contains("How do I crash or restart a server?"), "{lines:#?}");
+        assert!(!lines.concat().contains("Rule: "), "{lines:#?}");
+    }
+}
+
+#[test]
+fn a_question_about_a_concept_leads_to_its_explanation() {
+    for (question, title) in [
+        ("quorum intersection", "Why is a majority needed"),
+        ("what if terms did not exist", "What is a term?"),
+        ("different quiz for each student", "Print a worksheet"),
+    ] {
+        let lines = search_help(question, 1000);
+        assert!(lines[1].contains(title), "{question}: {lines:#?}");
+    }
+}

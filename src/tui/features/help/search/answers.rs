@@ -13,6 +13,8 @@ use std::sync::LazyLock;
 const FILE: &str = include_str!("../../../../../assets/help-answers.txt");
 const SECTION_PREFIX: &str = "manual: ";
 const RULE_PREFIX: &str = "rule: ";
+/// The words with which the summary of a rule's play turns from the reason for the rule to an example.
+const EXAMPLE_STARTS: [&str; 2] = [" Here", ": here "];
 
 pub(crate) struct Answer {
     /// The question or the term, then other ways to ask for it.
@@ -132,10 +134,8 @@ impl Answer {
     /// The part of the text that is indexed. The example of a rule is left out, because its crashes and partitions would
     /// match questions about those faults.
     pub(super) fn searched_text(&self) -> &str {
-        match self.text.split_once(" Here") {
-            Some((reason, _)) if self.rule.is_some() => reason,
-            _ => &self.text,
-        }
+        let example = EXAMPLE_STARTS.iter().find_map(|start| self.text.find(start));
+        example.filter(|_| self.rule.is_some()).map_or(&self.text, |start| &self.text[..start])
     }
 
     pub(super) fn text(&self, in_browser: bool) -> &str {

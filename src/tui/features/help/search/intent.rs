@@ -17,8 +17,8 @@ const QUESTION_WORDS: &str = "what whats what's why when who how which where can
     were after before during in on with without only both once since suppose";
 /// The phrases that ask for instructions most plainly.
 const HOW_DO_I: [&str; 3] = ["how do i", "how can i", "how to"];
-const OTHER_HOW_TO_PHRASES: [&str; 6] =
-    ["can i", "i want", "like to", "a way to", "which key", "what key"];
+const OTHER_HOW_TO_PHRASES: [&str; 7] =
+    ["can i", "how would i", "i want", "like to", "a way to", "which key", "what key"];
 const ABOUT_RAFT: [&str; 8] =
     ["why", "when", "what if", "what happens", "what causes", "how does", "how are", "should"];
 /// Words with which a question supposes that something were different.
