@@ -30,7 +30,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 38] = [
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),
-    ("4 of 5", "connected: the largest group; split 12│345 names all the groups", &["connected", "split 9", "QUORUM"]),
+    ("4 of 5", "the size of the largest connected group; split 12│345 lists all groups", &["connected", "split 9", "QUORUM"]),
     ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
     ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
