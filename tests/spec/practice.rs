@@ -48,8 +48,8 @@ fn the_right_choices_are_right_and_each_wrong_one_is_the_mistake_that_its_reply_
         assert_eq!(kind, 6, "{number}");
     }
     assert!(quoted_count >= problems().len(), "{quoted_count}");
-    // The generator has 42 mistakes, and the short form may miss the rarest ones.
-    assert!(mistakes_seen.len() >= if is_long() { 42 } else { 35 }, "{mistakes_seen:#?}");
+    // The generator has 45 mistakes, and the short form may miss the rarest ones.
+    assert!(mistakes_seen.len() >= if is_long() { 45 } else { 35 }, "{mistakes_seen:#?}");
 }
 
 fn named_mistakes(reply: &str) -> Vec<&str> {
@@ -174,6 +174,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             }
             "replies without checking the log" => accepts = term >= own_term,
             "expects the log to end at prevLogIndex" => accepts &= old.len() == place(prev),
+            "confuses prevLogTerm with the message's term" => accepts &= prev_term == term,
             "rejects a leaderCommit beyond the log" => accepts &= place(*told) <= old.len(),
             "stores the entries before the check" | "cuts the log where the message ends" => {
                 new.clone_from(&cut);
@@ -182,6 +183,9 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             "adds every entry at the end" => new = [&old, sent].concat(),
             "keeps the entries after a conflict" => new = [&cut, &old[cut.len()..]].concat(),
             "keeps a conflicting log" => new.clone_from(&old),
+            "stores entries only once they are committed" => {
+                new.truncate(old.len().max(place(*told)))
+            }
             "copies leaderCommit" => commit = *told,
             "commits all that the message brings" => commit = covered,
             "ignores leaderCommit" => commit = server.commit,
@@ -256,6 +260,7 @@ fn commit(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
         ["forgets the leader's own copy"] => if_own_term(matched[middle - 1]),
         ["copies the index in the reply"] => raised,
         ["lets one follower's copy suffice"] => if_own_term(matched[matched.len() - 1]),
+        ["takes the lowest matchIndex"] => matched[0],
         ["commits all that the leader has"] => leader.memory.last_index(),
         ["counts one entry beyond each matchIndex"] => if_own_term(matched[middle] + 1),
         ["confuses matchIndex with nextIndex"] => if_own_term(matched[middle] - 1),

@@ -137,14 +137,30 @@ fn no_comparison_of_the_choices_pays() {
     }
 }
 
+fn accepts_with_highest_end(_: &Asked, choice: &str) -> u64 {
+    let values = numbers(choice);
+    let rank = 100 * values[values.len() - 1] + 99 - values.len() as u64;
+    if choice.contains("accepts") { rank } else { 0 }
+}
+
 #[test]
 fn no_shortcut_pays_at_an_append() {
-    let accepts_with_highest_end: Shortcut = |_, choice| {
-        let values = numbers(choice);
-        let rank = 100 * values[values.len() - 1] + 99 - values.len() as u64;
-        if choice.contains("accepts") { rank } else { 0 }
+    let rejects_if_others_extend: Shortcut = |asked, choice| {
+        let own = log(&asked.state, asked.stated[0]);
+        let logs = asked.question.choices.iter().map(|it| numbers(&it.text));
+        if logs.clone().any(|it| it == own) && logs.clone().all(|it| it.starts_with(&own)) {
+            (choice.contains("rejects") && numbers(choice) == own).into()
+        } else {
+            accepts_with_highest_end(asked, choice)
+        }
     };
-    assert_none_pays(2, &[("accepts, with the highest last number", accepts_with_highest_end)]);
+    assert_none_pays(
+        2,
+        &[
+            ("accepts, with the highest last number", accepts_with_highest_end),
+            ("rejects if the other log extends the follower's", rejects_if_others_extend),
+        ],
+    );
 }
 
 #[test]

@@ -8,6 +8,7 @@ use super::random::{pick, weighted};
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::entries;
 use crate::raft::rng::SeededRng;
+use crate::sim::explain::logs::LogTree;
 
 /// A choice with a longer log would not fit on one line.
 const CHOICE_ENTRIES_MAX: usize = 12;
@@ -26,7 +27,8 @@ pub(super) struct Plan {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effect {
     RejectedForTerm,
-    RejectedForLog,
+    RejectedForGap,
+    RejectedForConflict,
     AcceptedWithChange,
     AcceptedWithoutChange,
 }
@@ -34,12 +36,20 @@ enum Effect {
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let effects = [
-            (19, Effect::RejectedForTerm),
-            (25, Effect::RejectedForLog),
+            (17, Effect::RejectedForTerm),
+            (7, Effect::RejectedForGap),
+            (21, Effect::RejectedForConflict),
             (25, Effect::AcceptedWithChange),
-            (31, Effect::AcceptedWithoutChange),
+            (30, Effect::AcceptedWithoutChange),
         ];
         Self { asks_for_commit: rng.percent(30), effect: weighted(rng, &effects) }
+    }
+
+    /// Rules out some links without running a cluster.
+    pub(super) fn may_suit(self, tree: &LogTree, link: Replication) -> bool {
+        let [leader, follower] = [link.leader, link.follower].map(|server| tree.log(server));
+        let conflict = !tree.has(leader, follower) && !tree.has(follower, leader);
+        conflict || self.effect != Effect::RejectedForConflict
     }
 }
 
@@ -73,7 +83,10 @@ fn write(arrival: &Arrival, plan: Plan, rng: &mut SeededRng) -> Option<Draft> {
     let right = value(&arrival.after);
     let effect = match (arrival.is_accepted(), arrival.does_prev_match()) {
         (false, true) => Effect::RejectedForTerm,
-        (false, false) => Effect::RejectedForLog,
+        (false, false) if arrival.old_last() < arrival.message().prev.index => {
+            Effect::RejectedForGap
+        }
+        (false, false) => Effect::RejectedForConflict,
         (true, _) if right == value(&arrival.before) => Effect::AcceptedWithoutChange,
         (true, _) => Effect::AcceptedWithChange,
     };
@@ -155,7 +168,7 @@ fn reason(arrival: &Arrival) -> String {
     match arrival.before.server(follower).log().term_at(prev.index) {
         None => format!("it has no #{}", prev.index),
         Some(term) if term == prev.term => {
-            format!("it is in the message's term, and its #{} has term {term}", prev.index)
+            format!("the message's term equals its own, and its #{} has term {term}", prev.index)
         }
         Some(term) => {
             format!("its #{} has term {term}, but prevLogTerm is {}", prev.index, prev.term)
@@ -212,12 +225,14 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
     let message = arrival.message();
     let (name, lesson) = if plan.effect == Effect::RejectedForTerm {
         ("replies without comparing terms", TERM_LESSON)
-    } else if plan.effect == Effect::RejectedForLog {
+    } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)
     } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {
         ("rejects a leaderCommit beyond the log", COMMIT_LESSON)
+    } else if message.prev.term != arrival.term() {
+        ("confuses prevLogTerm with the message's term", REPAIR_LESSON)
     } else {
         return None;
     };
@@ -241,6 +256,9 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
         logs.push(([&old[..], &sent].concat(), "adds every entry at the end", REPAIR_LESSON));
         if new.starts_with(&old) {
             logs.push((cut, "cuts the log where the message ends", "late-messages"));
+            if arrival.message().leader_commit <= arrival.old_last() {
+                logs.push((old, "stores entries only once they are committed", COMMIT_LESSON));
+            }
         } else {
             let with_tail = [&cut, old.get(cut.len()..).unwrap_or_default()].concat();
             logs.push((with_tail, "keeps the entries after a conflict", REPAIR_LESSON));

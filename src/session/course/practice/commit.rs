@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 /// The most entries that the leader appends. With more, the logs would not fit 80 columns.
 const WRITES_MAX: u64 = 5;
 /// How many random runs are tried.
-const RUNS_MAX: usize = 100;
+const RUNS_MAX: usize = 70;
 /// How often a run that [`Reply::is_too_plain`] is rejected. Some leaders have no other runs.
 const PLAIN_REJECTED_PERCENT: u64 = 95;
 
@@ -41,16 +41,16 @@ impl Plan {
         let (effect, choices_above_reply) = weighted(
             rng,
             &[
-                (10, (Effect::HeldByTerm, 0)),
-                (10, (Effect::HeldByTerm, 1)),
-                (19, (Effect::HeldByTerm, 2)),
-                (4, (Effect::HeldByCopies, 1)),
+                (14, (Effect::HeldByTerm, 0)),
+                (5, (Effect::HeldByTerm, 1)),
+                (21, (Effect::HeldByTerm, 2)),
+                (3, (Effect::HeldByCopies, 1)),
                 (2, (Effect::HeldByCopies, 3)),
-                (9, (Effect::RisesBelowReply, 0)),
+                (13, (Effect::RisesBelowReply, 0)),
                 (9, (Effect::RisesBelowReply, 1)),
-                (11, (Effect::RisesToReply, 0)),
-                (11, (Effect::RisesToReply, 1)),
-                (15, (Effect::RisesToReply, 2)),
+                (8, (Effect::RisesToReply, 0)),
+                (8, (Effect::RisesToReply, 1)),
+                (17, (Effect::RisesToReply, 2)),
             ],
         );
         Self { effect, choices_above_reply, is_tied: rng.percent(42) }
@@ -190,6 +190,7 @@ impl Reply {
             (committing(self.highest_with(majority + 1)), "forgets the leader's own copy"),
             (self.acknowledged(), "copies the index in the reply"),
             (committing(self.highest_with(2)), "lets one follower's copy suffice"),
+            (self.highest_with(self.after.view().node_count()), "takes the lowest matchIndex"),
             (last, "commits all that the leader has"),
             (committing(on_majority.next()), "counts one entry beyond each matchIndex"),
             (committing(on_majority.prev()), "confuses matchIndex with nextIndex"),

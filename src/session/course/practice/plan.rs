@@ -9,9 +9,9 @@ use crate::raft::rng::SeededRng;
 use crate::sim::explain::logs::LogTree;
 
 /// How many random runs are tried for the question about an `AppendEntries`.
-const APPEND_RUNS_MAX: usize = 12;
-/// After this many failed plans, the fifth question accepts more kinds of logs.
-const FAILURES_BEFORE_RELAXING: usize = 5;
+const APPEND_RUNS_MAX: usize = 6;
+/// After this many failed plans, the second question is planned again, and the fifth accepts more kinds of logs.
+const FAILURES_BEFORE_RELAXING: usize = 4;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
 pub(super) struct Plan {
@@ -51,16 +51,17 @@ impl Plan {
 
     /// Returns the plan to try if no logs suited this one. It changes as little as it can, so that the answers stay balanced.
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
-        let failures = self.failures + 1;
-        let loss =
-            if failures < FAILURES_BEFORE_RELAXING { self.loss } else { self.loss.relaxed() };
-        Self {
+        let mut plan = Self {
             votes: votes::Plan::draw(rng),
             repair: repair::Plan::draw(rng),
-            loss,
-            failures,
+            failures: self.failures + 1,
             ..self
+        };
+        if plan.failures >= FAILURES_BEFORE_RELAXING {
+            plan.append = append::Plan::draw(rng);
+            plan.loss = plan.loss.relaxed();
         }
+        plan
     }
 
     /// Writes the questions, each from `start`. Returns `None` if the logs do not suit one of them.
@@ -104,6 +105,10 @@ impl<'a> Cast<'a> {
             let mut appends = shuffled(rng, links);
             let repair = *appends.iter().find(|link| plan.repair.suits(tree, **link))?;
             appends.retain(|link| tree.log(link.follower) != tree.log(repair.follower));
+            appends.retain(|link| plan.append.may_suit(tree, *link));
+            if appends.is_empty() {
+                return None;
+            }
             let election = Election::draw(tree, candidate, plan.votes, rng)?;
             Some(Self { election, leaders, appends, repair, loss })
         })
