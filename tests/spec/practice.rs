@@ -183,9 +183,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             "adds every entry at the end" => new = [&old, sent].concat(),
             "keeps the entries after a conflict" => new = [&cut, &old[cut.len()..]].concat(),
             "keeps a conflicting log" => new.clone_from(&old),
-            "stores entries only once they are committed" => {
-                new.truncate(old.len().max(place(*told)))
-            }
+            "stores no entry before it is committed" => new.truncate(old.len().max(place(*told))),
             "copies leaderCommit" => commit = *told,
             "commits all that the message brings" => commit = covered,
             "ignores leaderCommit" => commit = server.commit,

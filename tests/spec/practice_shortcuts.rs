@@ -204,7 +204,18 @@ fn no_shortcut_pays_at_a_loss() {
         let is_rare = terms.filter(|term| Some(*term) == highest).count() == 1;
         (is_rare == choice.starts_with("Yes")).into()
     };
-    assert_none_pays(5, &[("yes if one log has the highest term", yes_if_highest_term_is_rare)]);
+    let yes_if_a_holder_ends_in_its_term: Shortcut = |asked, choice| {
+        let [ref holders @ .., _, term] = asked.stated[..] else { panic!("it names an entry") };
+        let ends = holders.iter().any(|id| asked.state.servers[id].memory.last_term() == term);
+        (ends == choice.starts_with("Yes")).into()
+    };
+    assert_none_pays(
+        5,
+        &[
+            ("yes if one log has the highest term", yes_if_highest_term_is_rare),
+            ("yes if a holder's log ends in the entry's term", yes_if_a_holder_ends_in_its_term),
+        ],
+    );
 }
 
 #[test]

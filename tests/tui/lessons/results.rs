@@ -99,7 +99,10 @@ fn a_repeated_problem_has_its_own_score_but_does_not_change_the_totals() {
     let mut window = with_course(&course_text(&mut window));
     answer(window.line("practice 41"), &vec![RIGHT; count]);
     assert_reads(finish(&mut window), &format!("You answered {count} of the {count} "));
-    assert_reads(&mut window, "Your totals count only your first attempt at this problem.");
+    assert_reads(
+        &mut window,
+        "Your totals keep the first try at each question from earlier attempts.",
+    );
     select_row(&mut window).sees(&format!(" 1 of {} right", count + 1));
     assert_reads(&mut window, "Enter continues practice 42");
 }

@@ -168,7 +168,10 @@ fn reason(arrival: &Arrival) -> String {
     match arrival.before.server(follower).log().term_at(prev.index) {
         None => format!("it has no #{}", prev.index),
         Some(term) if term == prev.term => {
-            format!("the message's term equals its own, and its #{} has term {term}", prev.index)
+            format!(
+                "it is in term {own_term} like the sender, and its #{} has term {term}",
+                prev.index
+            )
         }
         Some(term) => {
             format!("its #{} has term {term}, but prevLogTerm is {}", prev.index, prev.term)
@@ -257,7 +260,7 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
         if new.starts_with(&old) {
             logs.push((cut, "cuts the log where the message ends", "late-messages"));
             if arrival.message().leader_commit <= arrival.old_last() {
-                logs.push((old, "stores entries only once they are committed", COMMIT_LESSON));
+                logs.push((old, "stores no entry before it is committed", COMMIT_LESSON));
             }
         } else {
             let with_tail = [&cut, old.get(cut.len()..).unwrap_or_default()].concat();

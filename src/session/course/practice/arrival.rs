@@ -65,8 +65,7 @@ impl Arrival {
         }
         let others: Vec<_> = before.others(leader).filter(|it| *it != follower).collect();
         if is_stale {
-            let rival =
-                pick(rng, others.iter().copied()).expect("there are at least three servers");
+            let rival = pick(rng, others.iter().copied()).expect("there are other servers");
             before.act(format!("elect {rival}; deliver {rival}->{follower}; drop {rival}->* all; drop {follower}->{rival}"));
         }
         for other in others {

@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 const WRITES_MAX: u64 = 5;
 /// How many random runs are tried.
 const RUNS_MAX: usize = 70;
-/// How often a run that [`Reply::is_too_plain`] is rejected. Some leaders have no other runs.
-const PLAIN_REJECTED_PERCENT: u64 = 95;
+/// How often a run that [`Reply::has_unwanted_rank`] is rejected. Some leaders have no other runs.
+const UNWANTED_REJECTED_PERCENT: u64 = 95;
 
 #[derive(Clone, Copy)]
 pub(super) struct Plan {
     effect: Effect,
-    /// How many choices are above the reply's index. This varies for each effect, so that it does not reveal the effect.
+    /// How many choices are above the reply's index. Each effect has several counts, so that a count does not reveal it.
     choices_above_reply: usize,
     /// If `commitIndex` rises to the reply's index, whether that equals the highest `matchIndex` so far.
     is_tied: bool,
@@ -198,8 +198,8 @@ impl Reply {
         ]
     }
 
-    /// Whether the answer is the highest or the second highest stated index, although the plan does not require that.
-    fn is_too_plain(&self, plan: Plan) -> bool {
+    /// Whether the answer has an unwanted rank among the stated indexes. No rank may be right in most problems.
+    fn has_unwanted_rank(&self, plan: Plan) -> bool {
         let right = self.new_commit();
         let leader = self.before.server(self.leader);
         let mut stated: BTreeSet<_> =
@@ -217,7 +217,7 @@ impl Reply {
     fn choices(&self, plan: Plan, rng: &mut SeededRng) -> Option<Choices> {
         let right = self.new_commit();
         if self.effect() != plan.effect
-            || (self.is_too_plain(plan) && rng.percent(PLAIN_REJECTED_PERCENT))
+            || (self.has_unwanted_rank(plan) && rng.percent(UNWANTED_REJECTED_PERCENT))
         {
             return None;
         }

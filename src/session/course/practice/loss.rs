@@ -12,6 +12,7 @@ const CAN_BE_LOST: &str = "Yes: a later leader may replace it";
 const IS_SAFE: &str = "No: every later leader has it";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent property of the logs")]
 pub(super) struct Plan {
     is_lost: bool,
     /// Whether some log has a higher term at the entry's index.
@@ -42,7 +43,7 @@ impl Plan {
             (false, true) => Threat::Unclear,
             (false, false) => weighted(rng, &[(1, Threat::Unclear), (1, Threat::Low)]),
         };
-        let has_holder_ending_in_its_term = threat == Threat::Low || (is_lost && rng.percent(50));
+        let has_holder_ending_in_its_term = threat == Threat::Low || rng.percent(40);
         let is_last_term_rare = rng.percent(50);
         Self {
             is_lost,

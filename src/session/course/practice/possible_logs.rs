@@ -27,15 +27,27 @@ struct Appearance {
     shared: usize,
     /// How many of its terms are in the other servers' logs.
     used_terms: usize,
-    other_counts: [usize; 6],
+    len: usize,
+    term_count: usize,
+    /// How many entries have the last term.
+    last_run_len: usize,
+    ends_in_highest_term: bool,
+    ends_in_used_term: bool,
+    /// Whether the entry after the shared beginning has the same term as the one before it.
+    extends_shared_term: bool,
 }
 
 impl Appearance {
+    /// The features that would otherwise reveal the right log most often have the highest weights.
     fn distance(self, other: Self) -> usize {
-        let counts = self.other_counts.into_iter().zip(other.other_counts);
-        2 * self.shared.abs_diff(other.shared)
+        4 * self.len.abs_diff(other.len)
+            + 4 * self.last_run_len.abs_diff(other.last_run_len)
+            + 4 * usize::from(self.ends_in_used_term != other.ends_in_used_term)
+            + 2 * self.shared.abs_diff(other.shared)
             + 2 * self.used_terms.abs_diff(other.used_terms)
-            + counts.map(|(own, others)| own.abs_diff(others)).sum::<usize>()
+            + self.term_count.abs_diff(other.term_count)
+            + usize::from(self.ends_in_highest_term != other.ends_in_highest_term)
+            + usize::from(self.extends_shared_term != other.extends_shared_term)
     }
 }
 
@@ -211,18 +223,16 @@ impl Puzzle {
         let others = self.shown.iter().enumerate().filter(|(slot, _)| *slot != self.server.slot());
         let is_elsewhere = |term: Term| others.clone().any(|(_, other)| other.contains(&term));
         let runs = run_ends(log);
-        let last_run_len = log.iter().filter(|term| **term == last).count();
-        let used_terms = runs.iter().filter(|run| is_elsewhere(run.term)).count();
-        let extends_shared_term = log[shared] == log[shared - 1];
-        let other_counts = [
-            4 * log.len(),
-            runs.len(),
-            4 * last_run_len,
-            usize::from(last == self.term),
-            4 * usize::from(is_elsewhere(last)),
-            usize::from(extends_shared_term),
-        ];
-        Appearance { shared, used_terms, other_counts }
+        Appearance {
+            shared,
+            used_terms: runs.iter().filter(|run| is_elsewhere(run.term)).count(),
+            len: log.len(),
+            term_count: runs.len(),
+            last_run_len: log.iter().filter(|term| **term == last).count(),
+            ends_in_highest_term: last == self.term,
+            ends_in_used_term: is_elsewhere(last),
+            extends_shared_term: log[shared] == log[shared - 1],
+        }
     }
 
     /// Picks a log that can occur, and three flawed ones that look like it. Returns its text, and all choices.

@@ -196,7 +196,7 @@ impl<'a> Election<'a> {
         let rival = self.run_rival(&mut draft);
         draft.act(format!("elect {candidate}"));
         let campaigns = if self.beliefs.contains(&Belief::OldVoteCounts) {
-            "times out twice, and so campaigns"
+            "times out twice, and starts an election"
         } else {
             "starts an election"
         };

@@ -14,7 +14,7 @@ pub(super) fn record(app: &mut App) {
     app.unsaved_results.push(result);
 }
 
-/// Tells a student who has just opened a problem how to continue the unfinished one instead.
+/// Tells a student who starts the program with a problem how to continue the unfinished one instead.
 pub(crate) fn mention_unfinished_problem(app: &mut App) {
     let is_at_new_problem = app.simulation.page() == Some(Page::Introduction)
         && app.simulation.play().is_some_and(|(open, _)| is_problem(&open.play));
@@ -23,7 +23,7 @@ pub(crate) fn mention_unfinished_problem(app: &mut App) {
     {
         let problem = result.problem;
         app.ui.say_as_fallback(format!(
-            "{problem} is unfinished: the practice row of L continues it"
+            "{problem} is unfinished: to continue it, press L and choose practice"
         ));
     }
 }
@@ -58,7 +58,9 @@ pub(super) fn text(view: &View<'_>) -> Option<String> {
     });
     let progress = &view.ui.preferences.course.progress;
     if ProblemResult::of(simulation).is_some_and(|result| progress.has_other_tries(&result)) {
-        sentences.push("Your totals count only your first attempt at this problem.".to_owned());
+        sentences.push(
+            "Your totals keep the first try at each question from earlier attempts.".to_owned(),
+        );
     } else if simulation.quiz().has_changed_guess() {
         sentences.push("Only your first try at a question counts.".to_owned());
     }

@@ -134,7 +134,7 @@ impl Answer {
     /// The part of the text that is indexed. The example of a rule is left out, because its crashes and partitions would
     /// match questions about those faults.
     pub(super) fn searched_text(&self) -> &str {
-        let example = EXAMPLE_STARTS.iter().find_map(|start| self.text.find(start));
+        let example = EXAMPLE_STARTS.iter().filter_map(|start| self.text.find(start)).min();
         example.filter(|_| self.rule.is_some()).map_or(&self.text, |start| &self.text[..start])
     }
 
