@@ -217,6 +217,7 @@ fn the_words_of_other_courses_and_of_the_code_find_their_answers() {
         ("XLen", "go back one entry at a time"),
         ("memory transport", "real or simulated"),
         ("MemTransport", "real or simulated"),
+        ("view change", "How is a leader elected"),
     ]);
 }
 
