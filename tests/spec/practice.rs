@@ -173,6 +173,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
                 accepts = server.memory.term_at(prev) == Some(prev_term);
             }
             "replies without checking the log" => accepts = term >= own_term,
+            "rejects a newer term" => accepts &= term <= own_term,
             "expects the log to end at prevLogIndex" => accepts &= old.len() == place(prev),
             "confuses prevLogTerm with the message's term" => accepts &= prev_term == term,
             "rejects a leaderCommit beyond the log" => accepts &= place(*told) <= old.len(),
@@ -181,7 +182,6 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             }
             "deletes the mismatched entries" => new.truncate(place(prev) - 1),
             "adds every entry at the end" => new = [&old, sent].concat(),
-            "keeps the entries after a conflict" => new = [&cut, &old[cut.len()..]].concat(),
             "keeps a conflicting log" => new.clone_from(&old),
             "stores no entry before it is committed" => new.truncate(old.len().max(place(*told))),
             "copies leaderCommit" => commit = *told,

@@ -143,6 +143,14 @@ fn accepts_with_highest_end(_: &Asked, choice: &str) -> u64 {
     if choice.contains("accepts") { rank } else { 0 }
 }
 
+/// The follower's term and the message's term in the second question.
+fn append_terms(asked: &Asked) -> [u64; 2] {
+    ["in term", "with term"].map(|words| {
+        let (_, rest) = asked.question.text.split_once(words).expect("it states both terms");
+        numbers(rest)[0]
+    })
+}
+
 #[test]
 fn no_shortcut_pays_at_an_append() {
     let rejects_if_others_extend: Shortcut = |asked, choice| {
@@ -154,9 +162,20 @@ fn no_shortcut_pays_at_an_append() {
             accepts_with_highest_end(asked, choice)
         }
     };
+    let rejects_if_terms_differ: Shortcut = |asked, choice| {
+        let [own_term, term] = append_terms(asked);
+        if own_term == term {
+            accepts_with_highest_end(asked, choice)
+        } else if choice.contains("rejects") {
+            u64::MAX - 100 * choice.len() as u64 - numbers(choice).iter().sum::<u64>()
+        } else {
+            0
+        }
+    };
     assert_none_pays(
         2,
         &[
+            ("rejects if the terms differ", rejects_if_terms_differ),
             ("accepts, with the highest last number", accepts_with_highest_end),
             ("rejects if the other log extends the follower's", rejects_if_others_extend),
         ],
@@ -169,7 +188,20 @@ fn no_shortcut_pays_at_a_repair() {
         let next_index = log(&asked.state, asked.stated[0]).len() as u64 + 1;
         u64::MAX - next_index.abs_diff(numbers(choice).iter().take(2).sum())
     };
-    assert_none_pays(3, &[("the numbers that add up to nextIndex", adding_up)]);
+    let adding_up_exactly: Shortcut = |asked, choice| {
+        let [leader_len, follower_len] =
+            [asked.stated[0], asked.stated[2]].map(|id| log(&asked.state, id).len() as u64);
+        let values = numbers(choice);
+        let kept = values.get(1).map_or(follower_len, |first_deleted| first_deleted - 1);
+        (values[0] + kept == leader_len).into()
+    };
+    assert_none_pays(
+        3,
+        &[
+            ("the numbers that add up to nextIndex", adding_up),
+            ("rejections and kept entries that add up to the leader's length", adding_up_exactly),
+        ],
+    );
 }
 
 #[test]
@@ -259,6 +291,7 @@ fn each_case_that_defeats_a_shortcut_occurs_in_a_tenth_of_the_problems() {
     let cases = [
         ("already voted", percent(1, |it| has_reply(it, "vote twice"))),
         ("stale term", percent(2, |it| has_reply(it, "without comparing terms"))),
+        ("newer term", percent(2, |it| matches!(append_terms(it), [a, b] if a < b).into())),
         ("leaderCommit", percent(2, |it| it.question.text.contains("leaderCommit").into())),
         ("commitIndex above 0", percent(4, |it| (it.stated[2] > 0).into())),
         ("too few copies", percent(4, confirms_own_entry_on_minority)),

@@ -1,9 +1,9 @@
 //! The second question: does a follower accept an `AppendEntries`, and what is its log or its `commitIndex` afterwards?
 
-use super::arrival::{self, Arrival};
+use super::arrival::{self, Arrival, MessageTerm};
 use super::choices::{Choices, Mistake};
 use super::draft::{Draft, Replication};
-use super::logs::{last_shared, prefix, term_list};
+use super::logs::{prefix, term_list};
 use super::random::{pick, weighted};
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::entries;
@@ -20,6 +20,7 @@ const TERM_LESSON: &str = "a-leader-without-a-majority";
 pub(super) struct Plan {
     /// Whether the question asks for `commitIndex` instead of the log.
     asks_for_commit: bool,
+    term: MessageTerm,
     effect: Effect,
 }
 
@@ -35,40 +36,57 @@ enum Effect {
 
 impl Plan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        let effects = [
-            (17, Effect::RejectedForTerm),
-            (7, Effect::RejectedForGap),
-            (21, Effect::RejectedForConflict),
-            (25, Effect::AcceptedWithChange),
-            (30, Effect::AcceptedWithoutChange),
-        ];
-        Self { asks_for_commit: rng.percent(30), effect: weighted(rng, &effects) }
+        let (term, effect) = weighted(
+            rng,
+            &[
+                (11, (MessageTerm::Stale, Effect::RejectedForTerm)),
+                (3, (MessageTerm::Equal, Effect::RejectedForGap)),
+                (29, (MessageTerm::Equal, Effect::RejectedForConflict)),
+                (11, (MessageTerm::Equal, Effect::AcceptedWithChange)),
+                (18, (MessageTerm::Equal, Effect::AcceptedWithoutChange)),
+                (1, (MessageTerm::Newer, Effect::RejectedForGap)),
+                (2, (MessageTerm::Newer, Effect::RejectedForConflict)),
+                (17, (MessageTerm::Newer, Effect::AcceptedWithChange)),
+                (8, (MessageTerm::Newer, Effect::AcceptedWithoutChange)),
+            ],
+        );
+        Self { asks_for_commit: rng.percent(30), term, effect }
     }
 
     /// Rules out some links without running a cluster.
     pub(super) fn may_suit(self, tree: &LogTree, link: Replication) -> bool {
         let [leader, follower] = [link.leader, link.follower].map(|server| tree.log(server));
         let conflict = !tree.has(leader, follower) && !tree.has(follower, leader);
-        conflict || self.effect != Effect::RejectedForConflict
+        if self.effect == Effect::RejectedForConflict && !conflict {
+            return false;
+        }
+        if self.term != MessageTerm::Newer {
+            return true;
+        }
+        // The leader has had no reply from this follower, so it has not lowered nextIndex.
+        let accepts =
+            matches!(self.effect, Effect::AcceptedWithChange | Effect::AcceptedWithoutChange);
+        let mut voters = tree.servers_where(|log| log <= leader);
+        voters.remove(link.follower);
+        accepts == tree.has(follower, leader) && tree.votes(link.leader).of(voters).is_enough()
     }
 }
 
-/// Returns `None` if a random run has no message on this link that suits the plan.
+/// Returns `None` if a random run has no message on this link that suits the plan. The link must pass [`Plan::may_suit`].
 pub(super) fn question(
     start: &Draft,
     link: Replication,
     plan: Plan,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
-    let is_stale = plan.effect == Effect::RejectedForTerm;
-    let mut moments = arrival::random_moments(start, link, plan.asks_for_commit, rng);
-    if is_stale {
+    let mut moments = arrival::random_moments(start, link, plan.term, plan.asks_for_commit, rng);
+    if plan.term == MessageTerm::Stale {
         // Otherwise a follower that still has its starting log would nearly always reject.
         moments.sort_by_key(|moment| moment.log(link.follower) == start.log(link.follower));
     }
     moments
         .into_iter()
-        .find_map(|moment| write(&Arrival::at(moment, link, is_stale, rng), plan, rng))
+        .find_map(|moment| write(&Arrival::at(moment, link, plan.term, rng), plan, rng))
 }
 
 fn write(arrival: &Arrival, plan: Plan, rng: &mut SeededRng) -> Option<Draft> {
@@ -167,6 +185,13 @@ fn reason(arrival: &Arrival) -> String {
     }
     match arrival.before.server(follower).log().term_at(prev.index) {
         None => format!("it has no #{}", prev.index),
+        Some(term) if term == prev.term && arrival.term() > own_term => {
+            format!(
+                "it adopts the newer term {}, and its #{} has term {term}",
+                arrival.term(),
+                prev.index
+            )
+        }
         Some(term) if term == prev.term => {
             format!(
                 "it is in term {own_term} like the sender, and its #{} has term {term}",
@@ -188,22 +213,29 @@ fn answer(arrival: &Arrival, plan: Plan) -> String {
             reason(arrival)
         );
     }
-    let effect =
-        if plan.asks_for_commit { effect_on_commit(arrival) } else { effect_on_log(arrival) };
+    let effect = match arrival.first_deleted() {
+        _ if !plan.asks_for_commit => effect_on_log(arrival),
+        // The window shows the deletion, so the answer must account for it.
+        Some(first) => format!(
+            "After it deletes {}, {}",
+            entries(first, arrival.old_last()),
+            effect_on_commit(arrival)
+        ),
+        None => effect_on_commit(arrival),
+    };
     format!("[{follower}] accepts, because {}. {effect}.", reason(arrival))
 }
 
 fn effect_on_log(arrival: &Arrival) -> String {
     let follower = arrival.link.follower;
-    let [old, new] = [&arrival.before, &arrival.after].map(|it| it.log(follower));
-    if old == new {
+    if arrival.before.log(follower) == arrival.after.log(follower) {
         return "Nothing in the message is new or conflicts, so the log does not change".to_owned();
     }
-    let first = last_shared(&old, &new).next();
+    let Some(first) = arrival.first_deleted() else {
+        let added = entries(arrival.old_last().next(), arrival.last_covered());
+        return format!("Nothing conflicts, and {follower} adds only the missing {added}");
+    };
     let stored = entries(first, arrival.last_covered());
-    if first > arrival.old_last() {
-        return format!("Nothing conflicts, and {follower} adds only the missing {stored}");
-    }
     let deleted = entries(first, arrival.old_last());
     format!(
         "{follower}'s old #{first} conflicts, so it deletes {deleted}, and stores the leader's {stored}"
@@ -230,6 +262,8 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
         ("replies without comparing terms", TERM_LESSON)
     } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
+    } else if plan.term == MessageTerm::Newer {
+        ("rejects a newer term", TERM_LESSON)
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)
     } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {
@@ -263,8 +297,6 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
                 logs.push((old, "stores no entry before it is committed", COMMIT_LESSON));
             }
         } else {
-            let with_tail = [&cut, old.get(cut.len()..).unwrap_or_default()].concat();
-            logs.push((with_tail, "keeps the entries after a conflict", REPAIR_LESSON));
             logs.push((old, "keeps a conflicting log", REPAIR_LESSON));
         }
     } else {

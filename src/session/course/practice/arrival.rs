@@ -1,6 +1,7 @@
 //! Runs a cluster at random up to the arrival of an `AppendEntries`, which the second question is about.
 
 use super::draft::{Draft, Replication};
+use super::logs::last_shared;
 use super::random::{pick, shuffled};
 use crate::raft::ids::{Index, Term};
 use crate::raft::rng::SeededRng;
@@ -10,11 +11,24 @@ use crate::raft::transport::{AppendEntries, Message};
 const EXCHANGES_MAX: usize = 7;
 const WRITES_MAX: u64 = 3;
 
+/// How the term of the message compares with the follower's term.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum MessageTerm {
+    /// The follower has heard from a later candidate.
+    Stale,
+    Equal,
+    /// The follower has missed the leader's election, and every message since.
+    Newer,
+}
+
 /// Lets a new leader replicate to a follower, and returns the moments before each delivery, in a random order. The newest
-/// message is always delivered, so older ones become late. If `commits`, the other followers sometimes catch up.
+/// message is delivered first, so older ones become late. If `commits`, the other followers sometimes catch up.
+///
+/// For [`MessageTerm::Newer`], nothing reaches the follower, so the leader must be able to win without its vote.
 pub(super) fn random_moments(
     start: &Draft,
     Replication { leader, follower }: Replication,
+    term: MessageTerm,
     commits: bool,
     rng: &mut SeededRng,
 ) -> Vec<Draft> {
@@ -22,7 +36,11 @@ pub(super) fn random_moments(
     // With small batches, the follower does not always end up with the leader's log, and leaderCommit can lie beyond the
     // message.
     draft.act(format!("flow {leader} {} 1", rng.range(1..=3)));
-    let mut draft = draft.after_election(leader);
+    draft.act(format!("elect {leader}"));
+    if term == MessageTerm::Newer {
+        draft.act(format!("drop {leader}->{follower}"));
+    }
+    draft.count_votes(leader);
     let mut moments = Vec::new();
     for exchange in 0..EXCHANGES_MAX {
         let is_idle = draft.next_message(leader, follower).is_none();
@@ -37,8 +55,10 @@ pub(super) fn random_moments(
             break;
         }
         moments.push(draft.clone());
-        draft.act(format!("deliver {leader}->{follower} last"));
-        draft.deliver(follower, leader);
+        if term != MessageTerm::Newer {
+            draft.act(format!("deliver {leader}->{follower} last"));
+            draft.deliver(follower, leader);
+        }
     }
     shuffled(rng, moments)
 }
@@ -51,11 +71,11 @@ pub(super) struct Arrival {
 }
 
 impl Arrival {
-    /// Keeps one of the messages on the link. If `is_stale`, the follower first learns of a higher term.
+    /// Keeps one of the messages on the link. For [`MessageTerm::Stale`], the follower first learns of a higher term.
     pub(super) fn at(
         mut before: Draft,
         link: Replication,
-        is_stale: bool,
+        term: MessageTerm,
         rng: &mut SeededRng,
     ) -> Self {
         let Replication { leader, follower } = link;
@@ -64,7 +84,7 @@ impl Arrival {
             before.act(format!("drop {leader}->{follower}{which}"));
         }
         let others: Vec<_> = before.others(leader).filter(|it| *it != follower).collect();
-        if is_stale {
+        if term == MessageTerm::Stale {
             let rival = pick(rng, others.iter().copied()).expect("there are other servers");
             before.act(format!("elect {rival}; deliver {rival}->{follower}; drop {rival}->* all; drop {follower}->{rival}"));
         }
@@ -102,6 +122,13 @@ impl Arrival {
     /// The follower's last index before the message arrives.
     pub(super) fn old_last(&self) -> Index {
         self.before.last_index(self.link.follower)
+    }
+
+    /// The first of the follower's entries that the message deletes.
+    pub(super) fn first_deleted(&self) -> Option<Index> {
+        let [old, new] = [&self.before, &self.after].map(|it| it.log(self.link.follower));
+        let first = last_shared(&old, &new).next();
+        (first <= self.old_last()).then_some(first)
     }
 
     pub(super) fn old_commit(&self) -> Index {

@@ -43,8 +43,10 @@ impl Plan {
             (false, true) => Threat::Unclear,
             (false, false) => weighted(rng, &[(1, Threat::Unclear), (1, Threat::Low)]),
         };
-        let has_holder_ending_in_its_term = threat == Threat::Low || rng.percent(40);
-        let is_last_term_rare = rng.percent(50);
+        // In a relaxed plan, these two properties go with a lost entry, so here they lean the other way.
+        let has_holder_ending_in_its_term =
+            threat == Threat::Low || rng.percent(if is_lost { 20 } else { 50 });
+        let is_last_term_rare = rng.percent(if is_lost { 25 } else { 55 });
         Self {
             is_lost,
             has_higher_term_in_column,

@@ -10,7 +10,7 @@ use crate::sim::explain::logs::LogTree;
 
 /// How many random runs are tried for the question about an `AppendEntries`.
 const APPEND_RUNS_MAX: usize = 6;
-/// After this many failed plans, the second question is planned again, and the fifth switches to a more common kind of logs.
+/// After this many failed plans, the fifth question switches to a more common kind of logs.
 const FAILURES_BEFORE_RELAXING: usize = 4;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
@@ -53,12 +53,12 @@ impl Plan {
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
         let mut plan = Self {
             votes: votes::Plan::draw(rng),
+            append: append::Plan::draw(rng),
             repair: repair::Plan::draw(rng),
             failures: self.failures + 1,
             ..self
         };
         if plan.failures >= FAILURES_BEFORE_RELAXING {
-            plan.append = append::Plan::draw(rng);
             plan.loss = plan.loss.relaxed();
         }
         plan

@@ -3,7 +3,7 @@
 use super::choices::{Choices, Mistake};
 use super::draft::{Draft, Replication};
 use super::logs::{last_shared, term_list};
-use super::random::{pick, weighted};
+use super::random::{shuffled, weighted};
 use crate::raft::ids::Index;
 use crate::raft::node::event::words::{count, entries};
 use crate::raft::rng::SeededRng;
@@ -13,7 +13,8 @@ use std::cmp::Ordering::{self, Greater, Less};
 /// How a follower's log differs from the leader's.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Difference {
-    Conflict,
+    OneConflictingEntry,
+    SeveralConflictingEntries,
     OnlyExtraEntries,
     OnlyMissingEntries,
 }
@@ -29,25 +30,20 @@ pub(super) struct Plan {
 impl Plan {
     /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
-        let (difference, wrong_deletions) = weighted(
+        let (difference, wrong_rejections, wrong_deletions) = weighted(
             rng,
             &[
-                (42, (Difference::Conflict, Less)),
-                (20, (Difference::Conflict, Greater)),
-                (16, (Difference::OnlyExtraEntries, Greater)),
-                (22, (Difference::OnlyMissingEntries, Greater)),
+                (17, (Difference::OneConflictingEntry, Less, Less)),
+                (9, (Difference::OneConflictingEntry, Greater, Greater)),
+                (18, (Difference::SeveralConflictingEntries, Less, Less)),
+                (14, (Difference::SeveralConflictingEntries, Greater, Less)),
+                (8, (Difference::SeveralConflictingEntries, Greater, Greater)),
+                (22, (Difference::OnlyExtraEntries, Greater, Greater)),
+                (5, (Difference::OnlyMissingEntries, Greater, Greater)),
+                (7, (Difference::OnlyMissingEntries, Less, Greater)),
             ],
         );
-        // One more rejection goes with one more deleted entry. Otherwise only the right choice's numbers would add up.
-        let is_higher = match (difference, wrong_deletions) {
-            (Difference::OnlyExtraEntries, _) | (Difference::Conflict, Greater) => true,
-            _ => rng.percent(30),
-        };
-        Self {
-            difference,
-            wrong_rejections: if is_higher { Greater } else { Less },
-            wrong_deletions,
-        }
+        Self { difference, wrong_rejections, wrong_deletions }
     }
 
     pub(super) fn suits(self, tree: &LogTree, link: Replication) -> bool {
@@ -56,7 +52,12 @@ impl Plan {
             (true, true) => return false,
             (true, false) => Difference::OnlyMissingEntries,
             (false, true) => Difference::OnlyExtraEntries,
-            (false, false) => Difference::Conflict,
+            (false, false) => {
+                match follower.index.above(tree.common_prefix(leader, follower).index) {
+                    1 => Difference::OneConflictingEntry,
+                    _ => Difference::SeveralConflictingEntries,
+                }
+            }
         };
         difference == self.difference
     }
@@ -104,7 +105,24 @@ impl Repair {
         }
     }
 
-    fn wrong_rejections(&self, wanted: Ordering, rng: &mut SeededRng) -> (u64, Mistake) {
+    /// Picks a wrong number of rejections and a wrong deletion.
+    ///
+    /// Each rejection moves back by one entry, so the right numbers of rejections and of kept entries usually add up to the
+    /// leader's length. If possible, those of a wrong choice do too, so that the sum does not reveal the answer.
+    fn mistakes(&self, plan: Plan, rng: &mut SeededRng) -> ((u64, Mistake), (Deletion, Mistake)) {
+        let deletions = self.wrong_deletions(plan.wrong_deletions);
+        let mut pairs = Vec::new();
+        for count in self.wrong_rejections(plan.wrong_rejections) {
+            pairs.extend(deletions.iter().map(|deletion| (count.clone(), deletion.clone())));
+        }
+        let pairs = shuffled(rng, pairs).into_iter();
+        let best = pairs.max_by_key(|((count, _), (deletion, _))| {
+            [*count, self.rejections].contains(&self.leader_last.above(deletion.kept))
+        });
+        best.expect("two mistakes suit every plan")
+    }
+
+    fn wrong_rejections(&self, wanted: Ordering) -> Vec<(u64, Mistake)> {
         let Self {
             link: Replication { leader, follower }, leader_last, shared, rejections, ..
         } = *self;
@@ -114,14 +132,14 @@ impl Repair {
             (rejections.saturating_sub(1), "does not count the first heartbeat"),
         ];
         let counts = counts.into_iter().filter(|(count, _)| count.cmp(&rejections) == wanted);
-        let (count, name) = pick(rng, counts).expect("a count can be off by one");
         let refutation = format!(
             "{leader} begins with prevLogIndex {leader_last}, its own last index, and {follower} accepts at #{shared}"
         );
-        (count, Mistake::new(name, "log-conflict-repair", refutation))
+        let mistake = |name| Mistake::new(name, "log-conflict-repair", refutation.clone());
+        counts.map(|(count, name)| (count, mistake(name))).collect()
     }
 
-    fn wrong_deletion(&self, wanted: Ordering, rng: &mut SeededRng) -> (Deletion, Mistake) {
+    fn wrong_deletions(&self, wanted: Ordering) -> Vec<(Deletion, Mistake)> {
         let Self { leader_last, shared, deletion: right, .. } = *self;
         let follower = self.link.follower;
         let last = right.last;
@@ -148,7 +166,6 @@ impl Repair {
             ));
         }
         deletions.retain(|(deletion, _)| deletion.len().cmp(&right.len()) == wanted);
-        let (deletion, name) = pick(rng, deletions).expect("a mistake suits every plan");
         let refutation = if right.len() == 0 {
             format!("Only a conflict deletes entries, so {follower} keeps its #{last}")
         } else {
@@ -157,7 +174,8 @@ impl Repair {
                 shared.next()
             )
         };
-        (deletion, Mistake::new(name, "figure-7", refutation))
+        let mistake = |name| Mistake::new(name, "figure-7", refutation.clone());
+        deletions.into_iter().map(|(deletion, name)| (deletion, mistake(name))).collect()
     }
 
     fn answer(&self) -> String {
@@ -186,8 +204,8 @@ pub(super) fn question(start: &Draft, link: Replication, plan: Plan, rng: &mut S
     let Replication { leader, follower } = link;
     let mut draft = start.after_election(leader);
     let repair = Repair::run(&mut draft.clone(), link);
-    let (wrong_count, count_mistake) = repair.wrong_rejections(plan.wrong_rejections, rng);
-    let (wrong_deletion, deletion_mistake) = repair.wrong_deletion(plan.wrong_deletions, rng);
+    let ((wrong_count, count_mistake), (wrong_deletion, deletion_mistake)) =
+        repair.mistakes(plan, rng);
     let choices = Choices::combining(
         [count_mistake, deletion_mistake],
         |is_count_wrong, is_deletion_wrong| {
