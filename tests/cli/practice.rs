@@ -211,6 +211,26 @@ fn the_key_has_each_answer_and_the_mistakes_behind_the_wrong_ones() {
     assert!(key.ends_with(&list.join(" ")), "{key}");
 }
 
+/// Beside the starting logs alone, a right answer could look wrong.
+#[test]
+fn the_key_shows_the_same_states_as_the_sheet() {
+    let mut later_count = 0;
+    for number in 500..510 {
+        let [sheet, key] = ["--hand-out", "--guide"].map(|option| {
+            let text = output(&format!("practice {number} {option}"));
+            let is_row = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
+                [_, "follower" | "leader", term, ..] => term.parse::<u64>().is_ok(),
+                _ => false,
+            };
+            let is_state = |line: &&str| is_row(line) || line.contains("The cluster has run on");
+            text.lines().filter(is_state).map(str::to_owned).collect::<Vec<_>>()
+        });
+        assert_eq!(key, sheet, "{number}");
+        later_count += sheet.len() - 5;
+    }
+    assert!(later_count > 0);
+}
+
 #[cfg(unix)]
 #[test]
 fn the_manuals_recipe_makes_a_sheet_for_each_student_and_one_list_of_keys() {

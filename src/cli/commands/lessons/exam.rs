@@ -28,24 +28,28 @@ pub fn print_sheet(play: Play, out: &mut Output) {
     }
     let start = Cluster::new(play.setup.clone());
     print_start(start.view(), out);
-    let mut simulation = Simulation::open(OpenPlay::new("", play));
     let mut number = 0;
-    while simulation.begin_next_of_play() {
-        simulation.run_until_idle();
-        let Some((open_play, statements_done)) = simulation.play() else { break };
-        let Instruction::Ask(question) = &open_play.play.statements[statements_done - 1].what
-        else {
-            continue;
-        };
+    run_play(play, |instruction, now| {
+        let Instruction::Ask(question) = instruction else { return };
         number += 1;
         print_question(number, question, out);
-        print_changes(question, start.view(), simulation.view(), out);
+        print_changes(question, start.view(), now, out);
         if needs_choices(question) {
             print_choices(question, out);
         } else {
             print_blank("Answer", out);
         }
         print_blank("Because", out);
+    });
+}
+
+/// Runs a play, and calls `visit` with each instruction and the cluster after it.
+fn run_play(play: Play, mut visit: impl FnMut(&Instruction, ClusterView<'_>)) {
+    let mut simulation = Simulation::open(OpenPlay::new("", play));
+    while simulation.begin_next_of_play() {
+        simulation.run_until_idle();
+        let Some((open_play, statements_done)) = simulation.play() else { break };
+        visit(&open_play.play.statements[statements_done - 1].what, simulation.view());
     }
 }
 
@@ -75,10 +79,17 @@ fn print_changes(
             out,
         );
     } else if !changed.is_empty() {
-        let names = pointed.iter().map(|it| it.to_string()).collect::<Vec<_>>().join(" and ");
+        let nodes = now.nodes().filter(|node| pointed.contains(node.id()));
+        let sentences = nodes.map(|node| {
+            format!(
+                " {} is in term {}, and still has its starting log.",
+                node.id(),
+                node.hard_state().term
+            )
+        });
         paragraph(
             "     ",
-            &format!("The cluster has run on. For {names}, still use the starting log."),
+            &format!("The cluster has run on.{}", sentences.collect::<Vec<_>>().concat()),
             out,
         );
     }
@@ -98,25 +109,25 @@ fn print_table(heading: &str, view: ClusterView<'_>, servers: NodeSet, out: &mut
 
 /// Prints everything below the summary: each question with its answer and its common mistakes, and then a list of the
 /// answers.
-pub fn print_key(play: &Play, out: &mut Output) {
-    print_start(Cluster::new(play.setup.clone()).view(), out);
+pub fn print_key(play: Play, out: &mut Output) {
+    let start = Cluster::new(play.setup.clone());
+    print_start(start.view(), out);
     let mut answers = Vec::new();
-    for statement in &play.statements {
-        match &statement.what {
-            Instruction::Ask(question) => {
-                let answer = choice_text(question, question.right);
-                print_question(answers.len() + 1, question, out);
-                paragraph("     Answer: ", &answer, out);
-                print_mistakes(question, out);
-                answers.push(answer);
-            }
-            Instruction::Answer(_) => {
-                let text = statement.what.words().map_or("", |text| text);
-                paragraph("     Explanation: ", &without_pointing(text), out);
-            }
-            _ => {}
+    run_play(play, |instruction, now| match instruction {
+        Instruction::Ask(question) => {
+            let answer = choice_text(question, question.right);
+            print_question(answers.len() + 1, question, out);
+            print_changes(question, start.view(), now, out);
+            paragraph("     Answer: ", &answer, out);
+            print_mistakes(question, out);
+            answers.push(answer);
         }
-    }
+        Instruction::Answer(_) => {
+            let text = instruction.words().map_or("", |text| text);
+            paragraph("     Explanation: ", &without_pointing(text), out);
+        }
+        _ => {}
+    });
     out.line("");
     out.line("Answers:");
     for (number, answer) in (1..).zip(answers) {

@@ -170,7 +170,7 @@ fn print_answer_key(NamedPlay { name, play, .. }: NamedPlay, out: &mut Output) {
         paragraph("", about, out);
     }
     if practice::is_problem(&play) {
-        exam::print_key(&play, out);
+        exam::print_key(play, out);
         return;
     }
     let mut answers = Vec::new();
