@@ -173,7 +173,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
                 accepts = server.memory.term_at(prev) == Some(prev_term);
             }
             "replies without checking the log" => accepts = term >= own_term,
-            "rejects a newer term" => accepts &= term <= own_term,
+            "rejects a higher term" => accepts &= term <= own_term,
             "expects the log to end at prevLogIndex" => accepts &= old.len() == place(prev),
             "confuses prevLogTerm with the message's term" => accepts &= prev_term == term,
             "rejects a leaderCommit beyond the log" => accepts &= place(*told) <= old.len(),
@@ -183,7 +183,7 @@ fn append(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             "deletes the mismatched entries" => new.truncate(place(prev) - 1),
             "adds every entry at the end" => new = [&old, sent].concat(),
             "keeps a conflicting log" => new.clone_from(&old),
-            "stores no entry before it is committed" => new.truncate(old.len().max(place(*told))),
+            "stores only committed entries" => new.truncate(old.len().max(place(*told))),
             "copies leaderCommit" => commit = *told,
             "commits all that the message brings" => commit = covered,
             "ignores leaderCommit" => commit = server.commit,
@@ -219,7 +219,7 @@ fn repair(question: &str, before: &Spec, after: &Spec, mistakes: &[&str]) -> Str
             "does not count the first heartbeat" => rejections -= 1,
             "keeps conflicting entries" => deleted.end = deleted.start,
             "deletes only the first conflict" => deleted.end = deleted.start + 1,
-            "deletes only after the first conflict" => deleted.start += 1,
+            "keeps the first conflicting entry" => deleted.start += 1,
             "deletes only what is overwritten" => deleted.end = leaders_log.len(),
             "deletes the matching entry too" => deleted.start = shared - 1,
             "cuts the log to the leader's length" => deleted.start = leaders_log.len(),

@@ -167,6 +167,7 @@ fn no_shortcut_pays_at_an_append() {
         if own_term == term {
             accepts_with_highest_end(asked, choice)
         } else if choice.contains("rejects") {
+            // This prefers the shorter log, and then the lower numbers.
             u64::MAX - 100 * choice.len() as u64 - numbers(choice).iter().sum::<u64>()
         } else {
             0
@@ -291,7 +292,7 @@ fn each_case_that_defeats_a_shortcut_occurs_in_a_tenth_of_the_problems() {
     let cases = [
         ("already voted", percent(1, |it| has_reply(it, "vote twice"))),
         ("stale term", percent(2, |it| has_reply(it, "without comparing terms"))),
-        ("newer term", percent(2, |it| matches!(append_terms(it), [a, b] if a < b).into())),
+        ("higher term", percent(2, |it| matches!(append_terms(it), [a, b] if a < b).into())),
         ("leaderCommit", percent(2, |it| it.question.text.contains("leaderCommit").into())),
         ("commitIndex above 0", percent(4, |it| (it.stated[2] > 0).into())),
         ("too few copies", percent(4, confirms_own_entry_on_minority)),

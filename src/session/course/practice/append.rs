@@ -35,19 +35,21 @@ enum Effect {
 }
 
 impl Plan {
+    /// With these weights, about half of the messages are accepted. Most messages with a higher term are, so that
+    /// "reject if the two terms differ" often fails.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (term, effect) = weighted(
             rng,
             &[
-                (11, (MessageTerm::Stale, Effect::RejectedForTerm)),
+                (11, (MessageTerm::Lower, Effect::RejectedForTerm)),
                 (3, (MessageTerm::Equal, Effect::RejectedForGap)),
-                (29, (MessageTerm::Equal, Effect::RejectedForConflict)),
+                (26, (MessageTerm::Equal, Effect::RejectedForConflict)),
                 (11, (MessageTerm::Equal, Effect::AcceptedWithChange)),
                 (18, (MessageTerm::Equal, Effect::AcceptedWithoutChange)),
-                (1, (MessageTerm::Newer, Effect::RejectedForGap)),
-                (2, (MessageTerm::Newer, Effect::RejectedForConflict)),
-                (17, (MessageTerm::Newer, Effect::AcceptedWithChange)),
-                (8, (MessageTerm::Newer, Effect::AcceptedWithoutChange)),
+                (2, (MessageTerm::Higher, Effect::RejectedForGap)),
+                (4, (MessageTerm::Higher, Effect::RejectedForConflict)),
+                (17, (MessageTerm::Higher, Effect::AcceptedWithChange)),
+                (8, (MessageTerm::Higher, Effect::AcceptedWithoutChange)),
             ],
         );
         Self { asks_for_commit: rng.percent(30), term, effect }
@@ -60,15 +62,19 @@ impl Plan {
         if self.effect == Effect::RejectedForConflict && !conflict {
             return false;
         }
-        if self.term != MessageTerm::Newer {
+        if self.term != MessageTerm::Higher {
             return true;
         }
-        // The leader has had no reply from this follower, so it has not lowered nextIndex.
+        // nextIndex still has its first value, so only a follower with the leader's whole starting log can accept.
         let accepts =
             matches!(self.effect, Effect::AcceptedWithChange | Effect::AcceptedWithoutChange);
+        if accepts != tree.has(follower, leader) {
+            return false;
+        }
+        // The follower misses the election, so the leader must win without its vote.
         let mut voters = tree.servers_where(|log| log <= leader);
         voters.remove(link.follower);
-        accepts == tree.has(follower, leader) && tree.votes(link.leader).of(voters).is_enough()
+        tree.votes(link.leader).of(voters).is_enough()
     }
 }
 
@@ -80,7 +86,7 @@ pub(super) fn question(
     rng: &mut SeededRng,
 ) -> Option<Draft> {
     let mut moments = arrival::random_moments(start, link, plan.term, plan.asks_for_commit, rng);
-    if plan.term == MessageTerm::Stale {
+    if plan.term == MessageTerm::Lower {
         // Otherwise a follower that still has its starting log would nearly always reject.
         moments.sort_by_key(|moment| moment.log(link.follower) == start.log(link.follower));
     }
@@ -187,8 +193,7 @@ fn reason(arrival: &Arrival) -> String {
         None => format!("it has no #{}", prev.index),
         Some(term) if term == prev.term && arrival.term() > own_term => {
             format!(
-                "it adopts the newer term {}, and its #{} has term {term}",
-                arrival.term(),
+                "the message's term is not below its own, and its #{} has term {term}",
                 prev.index
             )
         }
@@ -206,24 +211,35 @@ fn reason(arrival: &Arrival) -> String {
 
 fn answer(arrival: &Arrival, plan: Plan) -> String {
     let follower = arrival.link.follower;
+    let subject = if plan.term == MessageTerm::Higher {
+        format!("[{follower}] first adopts the higher term {}. It", arrival.term())
+    } else {
+        format!("[{follower}]")
+    };
     if !arrival.is_accepted() {
         let value = if plan.asks_for_commit { "commitIndex" } else { "log" };
         return format!(
-            "[{follower}] rejects, because {}. Its {value} does not change.",
+            "{subject} rejects, because {}. Its {value} does not change.",
             reason(arrival)
         );
     }
-    let effect = match arrival.first_deleted() {
-        _ if !plan.asks_for_commit => effect_on_log(arrival),
-        // The window shows the deletion, so the answer must account for it.
-        Some(first) => format!(
-            "After it deletes {}, {}",
-            entries(first, arrival.old_last()),
-            effect_on_commit(arrival)
-        ),
-        None => effect_on_commit(arrival),
+    let effect = if plan.asks_for_commit {
+        replacement(arrival) + &effect_on_commit(arrival)
+    } else {
+        effect_on_log(arrival)
     };
-    format!("[{follower}] accepts, because {}. {effect}.", reason(arrival))
+    format!("{subject} accepts, because {}. {effect}.", reason(arrival))
+}
+
+/// A sentence about the entries that the message replaces, followed by a space. It is empty if there are none. The window
+/// shows a deletion, so even an answer about `commitIndex` must explain it.
+fn replacement(arrival: &Arrival) -> String {
+    let Some(first) = arrival.first_deleted() else { return String::new() };
+    format!(
+        "Because of a conflict, it deletes {}, and stores the leader's {}. ",
+        entries(first, arrival.old_last()),
+        entries(first, arrival.last_covered())
+    )
 }
 
 fn effect_on_log(arrival: &Arrival) -> String {
@@ -262,8 +278,8 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
         ("replies without comparing terms", TERM_LESSON)
     } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
-    } else if plan.term == MessageTerm::Newer {
-        ("rejects a newer term", TERM_LESSON)
+    } else if plan.term == MessageTerm::Higher {
+        ("rejects a higher term", "a-higher-term")
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)
     } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {
@@ -294,7 +310,7 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
         if new.starts_with(&old) {
             logs.push((cut, "cuts the log where the message ends", "late-messages"));
             if arrival.message().leader_commit <= arrival.old_last() {
-                logs.push((old, "stores no entry before it is committed", COMMIT_LESSON));
+                logs.push((old, "stores only committed entries", COMMIT_LESSON));
             }
         } else {
             logs.push((old, "keeps a conflicting log", REPAIR_LESSON));

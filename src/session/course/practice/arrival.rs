@@ -14,17 +14,17 @@ const WRITES_MAX: u64 = 3;
 /// How the term of the message compares with the follower's term.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum MessageTerm {
-    /// The follower has heard from a later candidate.
-    Stale,
+    /// The follower has heard from a candidate with a higher term.
+    Lower,
     Equal,
     /// The follower has missed the leader's election, and every message since.
-    Newer,
+    Higher,
 }
 
-/// Lets a new leader replicate to a follower, and returns the moments before each delivery, in a random order. The newest
-/// message is delivered first, so older ones become late. If `commits`, the other followers sometimes catch up.
+/// Lets a new leader replicate to a follower, and returns moments at which a message is on its way, in a random order.
+/// Only the newest message is delivered, so older ones become late. If `commits`, the other followers sometimes catch up.
 ///
-/// For [`MessageTerm::Newer`], nothing reaches the follower, so the leader must be able to win without its vote.
+/// For [`MessageTerm::Higher`], nothing reaches the follower, so the leader must be able to win without its vote.
 pub(super) fn random_moments(
     start: &Draft,
     Replication { leader, follower }: Replication,
@@ -37,7 +37,7 @@ pub(super) fn random_moments(
     // message.
     draft.act(format!("flow {leader} {} 1", rng.range(1..=3)));
     draft.act(format!("elect {leader}"));
-    if term == MessageTerm::Newer {
+    if term == MessageTerm::Higher {
         draft.act(format!("drop {leader}->{follower}"));
     }
     draft.count_votes(leader);
@@ -55,7 +55,7 @@ pub(super) fn random_moments(
             break;
         }
         moments.push(draft.clone());
-        if term != MessageTerm::Newer {
+        if term != MessageTerm::Higher {
             draft.act(format!("deliver {leader}->{follower} last"));
             draft.deliver(follower, leader);
         }
@@ -71,7 +71,7 @@ pub(super) struct Arrival {
 }
 
 impl Arrival {
-    /// Keeps one of the messages on the link. For [`MessageTerm::Stale`], the follower first learns of a higher term.
+    /// Keeps one of the messages on the link. For [`MessageTerm::Lower`], the follower first learns of a higher term.
     pub(super) fn at(
         mut before: Draft,
         link: Replication,
@@ -84,7 +84,7 @@ impl Arrival {
             before.act(format!("drop {leader}->{follower}{which}"));
         }
         let others: Vec<_> = before.others(leader).filter(|it| *it != follower).collect();
-        if term == MessageTerm::Stale {
+        if term == MessageTerm::Lower {
             let rival = pick(rng, others.iter().copied()).expect("there are other servers");
             before.act(format!("elect {rival}; deliver {rival}->{follower}; drop {rival}->* all; drop {follower}->{rival}"));
         }

@@ -43,7 +43,7 @@ impl Plan {
             (false, true) => Threat::Unclear,
             (false, false) => weighted(rng, &[(1, Threat::Unclear), (1, Threat::Low)]),
         };
-        // In a relaxed plan, these two properties go with a lost entry, so here they lean the other way.
+        // `relaxed` sets both properties for a lost entry. To compensate, a lost entry gets them less often here.
         let has_holder_ending_in_its_term =
             threat == Threat::Low || rng.percent(if is_lost { 20 } else { 50 });
         let is_last_term_rare = rng.percent(if is_lost { 25 } else { 55 });

@@ -49,7 +49,8 @@ impl Plan {
         }
     }
 
-    /// Returns the plan to try if no logs suited this one. It changes as little as it can, so that the answers stay balanced.
+    /// Returns the plan to try if no logs suited this one. The fourth and fifth questions keep their kinds of answer, so that
+    /// those stay balanced. The weights of the others allow for being drawn again.
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
         let mut plan = Self {
             votes: votes::Plan::draw(rng),

@@ -29,6 +29,7 @@ pub(super) struct Plan {
 
 impl Plan {
     /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
+    /// Combinations in which no wrong choice can add up, as [`Repair::mistakes`] prefers, are rare or left out.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (difference, wrong_rejections, wrong_deletions) = weighted(
             rng,
@@ -107,19 +108,20 @@ impl Repair {
 
     /// Picks a wrong number of rejections and a wrong deletion.
     ///
-    /// Each rejection moves back by one entry, so the right numbers of rejections and of kept entries usually add up to the
-    /// leader's length. If possible, those of a wrong choice do too, so that the sum does not reveal the answer.
+    /// In the right choice, the rejections and the entries before the first deleted one usually add up to the length of the
+    /// leader's log. This prefers mistakes that give a wrong choice the same sum, so that the sum does not reveal the answer.
     fn mistakes(&self, plan: Plan, rng: &mut SeededRng) -> ((u64, Mistake), (Deletion, Mistake)) {
         let deletions = self.wrong_deletions(plan.wrong_deletions);
         let mut pairs = Vec::new();
         for count in self.wrong_rejections(plan.wrong_rejections) {
             pairs.extend(deletions.iter().map(|deletion| (count.clone(), deletion.clone())));
         }
-        let pairs = shuffled(rng, pairs).into_iter();
-        let best = pairs.max_by_key(|((count, _), (deletion, _))| {
-            [*count, self.rejections].contains(&self.leader_last.above(deletion.kept))
-        });
-        best.expect("two mistakes suit every plan")
+        let mut pairs = shuffled(rng, pairs);
+        let has_choice_that_adds_up = |count: u64, deletion: Deletion| {
+            [count, self.rejections].contains(&self.leader_last.above(deletion.kept))
+        };
+        pairs.sort_by_key(|((count, _), (deletion, _))| has_choice_that_adds_up(*count, *deletion));
+        pairs.pop().expect("every plan allows a wrong count and a wrong deletion")
     }
 
     fn wrong_rejections(&self, wanted: Ordering) -> Vec<(u64, Mistake)> {
@@ -133,7 +135,7 @@ impl Repair {
         ];
         let counts = counts.into_iter().filter(|(count, _)| count.cmp(&rejections) == wanted);
         let refutation = format!(
-            "{leader} begins with prevLogIndex {leader_last}, its own last index, and {follower} accepts at #{shared}"
+            "{leader} begins with prevLogIndex {leader_last}, its own last index, and {follower} accepts prevLogIndex {shared}"
         );
         let mistake = |name| Mistake::new(name, "log-conflict-repair", refutation.clone());
         counts.map(|(count, name)| (count, mistake(name))).collect()
@@ -153,7 +155,7 @@ impl Repair {
                 Deletion { kept: shared, last: leader_last.min(last) },
                 "deletes only what is overwritten",
             ),
-            (Deletion { kept: shared.next(), last }, "deletes only after the first conflict"),
+            (Deletion { kept: shared.next(), last }, "keeps the first conflicting entry"),
             (Deletion { kept: shared.prev(), last }, "deletes the matching entry too"),
         ];
         if leader_last == shared {
@@ -167,7 +169,7 @@ impl Repair {
         }
         deletions.retain(|(deletion, _)| deletion.len().cmp(&right.len()) == wanted);
         let refutation = if right.len() == 0 {
-            format!("Only a conflict deletes entries, so {follower} keeps its #{last}")
+            format!("Only a conflict deletes entries, so {follower} keeps its whole log")
         } else {
             format!(
                 "{follower} deletes from the first conflict, #{}, to the end of its log",
