@@ -42,8 +42,8 @@ fn play_term(tree: &mut LogTree, term: Term, rng: &mut SeededRng) {
     let log = tree.append(leader, term, appended);
     let mut copies = Vec::new();
     for follower in tree.servers() {
-        let shared = tree.common_prefix(tree.log(follower), log);
-        if shared != log && (is_first || rng.percent(reached_percent)) {
+        if !tree.has(tree.log(follower), log) && (is_first || rng.percent(reached_percent)) {
+            let shared = tree.common_prefix(tree.log(follower), log);
             let last_copied = Index(rng.range(shared.index.next().0..=log.index.0));
             copies.push((follower, tree.entry_at(log, last_copied)));
         }

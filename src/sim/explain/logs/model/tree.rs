@@ -147,7 +147,10 @@ impl LogTree {
 
     /// Whether `log` contains `entry`, and so begins with all entries before it.
     pub(crate) fn has(&self, log: LogEnd, entry: LogEnd) -> bool {
-        self.common_prefix(log, entry) == entry
+        // The two comparisons decide most cases without walking the tree.
+        log.term >= entry.term
+            && log.index >= entry.index
+            && self.common_prefix(log, entry) == entry
     }
 
     pub(crate) fn common_prefix(&self, mut left: LogEnd, mut right: LogEnd) -> LogEnd {
@@ -160,11 +163,16 @@ impl LogTree {
 
     /// The entry of a log at an index, which must not be beyond its end.
     pub(crate) fn entry_at(&self, log: LogEnd, index: Index) -> LogEnd {
-        if index == Index::ZERO {
-            return LogEnd::EMPTY;
+        if index == Index::ZERO || index > log.index {
+            return LogEnd { term: Term::ZERO, index };
         }
-        let run = self.runs(log).take_while(|run| run.index >= index).last();
-        LogEnd { term: run.map_or(Term::ZERO, |run| run.term), index }
+        let mut term = log.term;
+        while let Some(base) = self.bases.get(&term)
+            && base.index >= index
+        {
+            term = base.term;
+        }
+        LogEnd { term, index }
     }
 
     /// The term of each entry of a log.
