@@ -211,7 +211,10 @@ fn only_the_deletions_after_a_question_are_shown() {
             window.misses("✗");
             window.keys(&ANSWER_LETTERS[question.right].to_lowercase().to_string());
             let answer = reading_text(&mut window);
-            if answer.contains("it deletes #") || answer.contains("it deleted #") {
+            if ["it deletes #", "it deleted #", "It replaces #"]
+                .iter()
+                .any(|it| answer.contains(it))
+            {
                 window.sees("✗");
                 shown_count += 1;
             } else {

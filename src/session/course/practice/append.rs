@@ -192,10 +192,7 @@ fn reason(arrival: &Arrival) -> String {
     match arrival.before.server(follower).log().term_at(prev.index) {
         None => format!("it has no #{}", prev.index),
         Some(term) if term == prev.term && arrival.term() > own_term => {
-            format!(
-                "the message's term is not below its own, and its #{} has term {term}",
-                prev.index
-            )
+            format!("its #{} has term {term}", prev.index)
         }
         Some(term) if term == prev.term => {
             format!(
@@ -236,7 +233,7 @@ fn answer(arrival: &Arrival, plan: Plan) -> String {
 fn replacement(arrival: &Arrival) -> String {
     let Some(first) = arrival.first_deleted() else { return String::new() };
     format!(
-        "Because of a conflict, it deletes {}, and stores the leader's {}. ",
+        "It replaces {} with the leader's {}. ",
         entries(first, arrival.old_last()),
         entries(first, arrival.last_covered())
     )
@@ -279,7 +276,8 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
     } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
     } else if plan.term == MessageTerm::Higher {
-        ("rejects a higher term", "a-higher-term")
+        let refutation = format!("Only a lower term is rejected. {}", verdict(arrival));
+        return Some(Mistake::new("rejects a higher term", "a-higher-term", refutation));
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)
     } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {

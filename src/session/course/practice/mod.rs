@@ -39,9 +39,7 @@ pub const PRACTICE: &str = "practice";
 const NUMBER_MAX: u64 = 999_999_999_999;
 /// The highest number that is picked at random, so that it is easy to pass on.
 const RANDOM_NUMBER_MAX: u64 = 9_999;
-/// How many sets of logs are tried before a plan is changed. A few plans are impossible, or nearly so.
-const LOGS_PER_PLAN_MAX: usize = 1_500;
-/// How many of those may fail after a cluster was run on them, which takes far longer than drawing them.
+/// How many sets of logs may fail for one plan after a cluster was run on them, which takes far longer than drawing them.
 const FAILED_RUNS_MAX: usize = 2;
 const TITLE_PREFIX: &str = "Practice ";
 
@@ -146,7 +144,7 @@ impl Problem {
     /// Returns the header and the questions, or `None` if no logs were found that suit the plan.
     fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, Vec<Draft>)> {
         let mut failed_runs = 0;
-        for _ in 0..LOGS_PER_PLAN_MAX {
+        for _ in 0..plan.logs_max() {
             let (tree, term) = logs::draw(rng);
             let Some(cast) = Cast::draw(&tree, plan, rng) else { continue };
             let header = self.header(&tree, term);

@@ -12,6 +12,10 @@ use crate::sim::explain::logs::LogTree;
 const APPEND_RUNS_MAX: usize = 6;
 /// After this many failed plans, the fifth question switches to a more common kind of logs.
 const FAILURES_BEFORE_RELAXING: usize = 4;
+/// How many sets of logs are tried before a plan is changed. A few plans are impossible, or nearly so.
+const LOGS_MAX: usize = 1_500;
+/// The same limit once the fifth question is relaxed. Far more logs suit it then, so a failure points to the other questions.
+const RELAXED_LOGS_MAX: usize = 400;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
 pub(super) struct Plan {
@@ -49,6 +53,15 @@ impl Plan {
         }
     }
 
+    fn is_relaxed(&self) -> bool {
+        self.failures >= FAILURES_BEFORE_RELAXING
+    }
+
+    /// How many sets of logs to try with this plan.
+    pub(super) fn logs_max(&self) -> usize {
+        if self.is_relaxed() { RELAXED_LOGS_MAX } else { LOGS_MAX }
+    }
+
     /// Returns the plan to try if no logs suited this one. The fourth and fifth questions keep their kinds of answer, so that
     /// those stay balanced. The weights of the others allow for being drawn again.
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
@@ -59,7 +72,7 @@ impl Plan {
             failures: self.failures + 1,
             ..self
         };
-        if plan.failures >= FAILURES_BEFORE_RELAXING {
+        if plan.is_relaxed() {
             plan.loss = plan.loss.relaxed();
         }
         plan
