@@ -41,13 +41,13 @@ impl Plan {
         let (term, effect) = weighted(
             rng,
             &[
-                (11, (MessageTerm::Lower, Effect::RejectedForTerm)),
+                (9, (MessageTerm::Lower, Effect::RejectedForTerm)),
                 (3, (MessageTerm::Equal, Effect::RejectedForGap)),
-                (26, (MessageTerm::Equal, Effect::RejectedForConflict)),
+                (28, (MessageTerm::Equal, Effect::RejectedForConflict)),
                 (11, (MessageTerm::Equal, Effect::AcceptedWithChange)),
-                (18, (MessageTerm::Equal, Effect::AcceptedWithoutChange)),
-                (2, (MessageTerm::Higher, Effect::RejectedForGap)),
-                (4, (MessageTerm::Higher, Effect::RejectedForConflict)),
+                (17, (MessageTerm::Equal, Effect::AcceptedWithoutChange)),
+                (1, (MessageTerm::Higher, Effect::RejectedForGap)),
+                (5, (MessageTerm::Higher, Effect::RejectedForConflict)),
                 (17, (MessageTerm::Higher, Effect::AcceptedWithChange)),
                 (8, (MessageTerm::Higher, Effect::AcceptedWithoutChange)),
             ],
