@@ -409,6 +409,28 @@ fn questions_that_were_answered_wrongly_are_asked_once_more() {
 }
 
 #[test]
+fn windows_that_save_at_once_keep_each_others_progress() {
+    let folder = temp_folder();
+    let file = CourseFile::at(folder.path().join("granary/course"));
+    let names = ["lessons/reading", "lessons/crashes", "lessons/figure-7", "lessons/figure-8"];
+    let barrier = std::sync::Barrier::new(names.len());
+    for told in 1..=5 {
+        let texts = Texts { told, all: 16 };
+        let progress = LessonProgress { texts, guesses: Vec::new(), task: None, as_server: None };
+        std::thread::scope(|scope| {
+            for name in &names {
+                scope.spawn(|| {
+                    barrier.wait();
+                    file.note(name, progress.clone());
+                });
+            }
+        });
+        let (saved, _) = file.read();
+        assert_eq!(names.map(|name| saved.of(name)), [Some(&progress); 4]);
+    }
+}
+
+#[test]
 fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
     let folder = temp_folder();
     let path = folder.path().join("granary/course");

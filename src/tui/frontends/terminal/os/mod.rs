@@ -19,7 +19,8 @@ pub use system::{SIGHUP, has_a_shell_that_waits, stop_the_job};
 
 // Files.
 pub(super) use system::{
-    FORBIDDEN_IN_NAMES, HOME, below_home, create_private_folder, is_deleted, is_in_use, mark_in_use,
+    FORBIDDEN_IN_NAMES, HOME, below_home, create_private_folder, is_deleted, is_in_use,
+    mark_in_use, try_lock_folder,
 };
 
 /// A notification from the operating system. On Unix, each comes from a signal.

@@ -150,6 +150,13 @@ pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
     DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
+/// Locks a folder until the file is closed. The error is [`io::ErrorKind::WouldBlock`] if it is already locked.
+pub(crate) fn try_lock_folder(folder: &Path) -> io::Result<File> {
+    let file = File::open(folder)?;
+    flock(&file, FlockOperation::NonBlockingLockExclusive)?;
+    Ok(file)
+}
+
 pub(crate) fn is_deleted(file: &File, _: &Path) -> io::Result<bool> {
     Ok(file.metadata()?.nlink() == 0)
 }

@@ -231,6 +231,18 @@ pub(crate) fn below_home(home: &Path, _subfolder: &str) -> PathBuf {
     home.to_owned()
 }
 
+const ERROR_SHARING_VIOLATION: i32 = 32;
+
+/// Locks a folder until the file is closed. The error is [`io::ErrorKind::WouldBlock`] if it is already locked.
+pub(crate) fn try_lock_folder(folder: &Path) -> io::Result<File> {
+    match File::options().append(true).create(true).share_mode(0).open(folder.join("lock")) {
+        Err(error) if error.raw_os_error() == Some(ERROR_SHARING_VIOLATION) => {
+            Err(io::ErrorKind::WouldBlock.into())
+        }
+        result => result,
+    }
+}
+
 pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
     fs::create_dir_all(path)
 }
@@ -244,7 +256,6 @@ pub(crate) fn is_deleted(_: &File, path: &Path) -> io::Result<bool> {
 pub(crate) fn mark_in_use(_: &File) {}
 
 pub(crate) fn is_in_use(path: &Path) -> bool {
-    const ERROR_SHARING_VIOLATION: i32 = 32;
     let unshared = File::options().read(true).share_mode(0).open(path);
     unshared.is_err_and(|error| error.raw_os_error() == Some(ERROR_SHARING_VIOLATION))
 }
