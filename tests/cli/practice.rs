@@ -231,6 +231,23 @@ fn the_key_shows_the_same_states_as_the_sheet() {
     assert!(later_count > 0);
 }
 
+#[test]
+fn a_key_explains_every_answer_and_repeats_the_term_beside_a_starting_log() {
+    let mut reminder_count = 0;
+    for number in 500..510 {
+        let key = output(&format!("practice {number} --guide"));
+        assert_eq!(key.matches("Explanation: ").count(), 6, "{key}");
+        let key = key.split_whitespace().collect::<Vec<_>>().join(" ");
+        let Some((before, _)) = key.split_once(", and still has its starting log") else {
+            continue;
+        };
+        let (question, reminder) = before.rsplit_once("The cluster has run on. ").expect(&key);
+        assert!(question.contains(&format!(" 2 {reminder}")), "{key}");
+        reminder_count += 1;
+    }
+    assert!(reminder_count > 0);
+}
+
 #[cfg(unix)]
 #[test]
 fn the_manuals_recipe_makes_a_sheet_for_each_student_and_one_list_of_keys() {

@@ -29,7 +29,7 @@ pub fn print_sheet(play: Play, out: &mut Output) {
     let start = Cluster::new(play.setup.clone());
     print_start(start.view(), out);
     let mut number = 0;
-    run_play(play, |instruction, now| {
+    for_each_instruction(play, |instruction, now| {
         let Instruction::Ask(question) = instruction else { return };
         number += 1;
         print_question(number, question, out);
@@ -44,7 +44,7 @@ pub fn print_sheet(play: Play, out: &mut Output) {
 }
 
 /// Runs a play, and calls `visit` with each instruction and the cluster after it.
-fn run_play(play: Play, mut visit: impl FnMut(&Instruction, ClusterView<'_>)) {
+fn for_each_instruction(play: Play, mut visit: impl FnMut(&Instruction, ClusterView<'_>)) {
     let mut simulation = Simulation::open(OpenPlay::new("", play));
     while simulation.begin_next_of_play() {
         simulation.run_until_idle();
@@ -113,7 +113,7 @@ pub fn print_key(play: Play, out: &mut Output) {
     let start = Cluster::new(play.setup.clone());
     print_start(start.view(), out);
     let mut answers = Vec::new();
-    run_play(play, |instruction, now| match instruction {
+    for_each_instruction(play, |instruction, now| match instruction {
         Instruction::Ask(question) => {
             let answer = choice_text(question, question.right);
             print_question(answers.len() + 1, question, out);

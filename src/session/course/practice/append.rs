@@ -72,9 +72,10 @@ impl Plan {
             return false;
         }
         // The follower misses the election, so the leader must win without its vote.
-        let mut voters = tree.servers_where(|log| log <= leader);
+        let votes = tree.votes(link.leader);
+        let mut voters = votes.counted();
         voters.remove(link.follower);
-        tree.votes(link.leader).of(voters).is_enough()
+        votes.of(voters).is_enough()
     }
 }
 
@@ -276,7 +277,7 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
     } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
     } else if plan.term == MessageTerm::Higher {
-        let refutation = format!("Only a lower term is rejected. {}", verdict(arrival));
+        let refutation = format!("A higher term is no reason to reject. {}", verdict(arrival));
         return Some(Mistake::new("rejects a higher term", "a-higher-term", refutation));
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)

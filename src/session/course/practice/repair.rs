@@ -29,7 +29,7 @@ pub(super) struct Plan {
 
 impl Plan {
     /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
-    /// Combinations in which no wrong choice can add up, as [`Repair::mistakes`] prefers, are rare or left out.
+    /// A combination is rare or left out if [`Repair::mistakes`] cannot give a wrong choice the right choice's sum.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (difference, wrong_rejections, wrong_deletions) = weighted(
             rng,
