@@ -105,3 +105,49 @@ fn results_that_cannot_be_saved_are_reported_and_saved_later() {
     let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
     assert!(course.contains(" wrong="), "{course}");
 }
+
+#[test]
+fn results_that_could_not_be_saved_are_saved_on_quitting() {
+    let folder = Folder::with(&[("granary/course/file", b"")]);
+    let (mut pty, [_, wrong]) = at_question(&folder, 41);
+    pty.wait_for("progress is not saved");
+    pty.press(&wrong);
+    pty.wait_for_frame("You guessed");
+    // The window saves after it has drawn, so only the next frame shows that it has tried.
+    pty.redraw();
+    std::fs::remove_dir_all(folder.path("granary/course")).expect("it is there");
+    pty.press("q");
+    let shown = pty.end().shown;
+    assert!(!shown.contains("not saved"), "{shown}");
+    let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+    assert!(course.contains(" wrong="), "{course}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_window_waits_only_once_for_a_process_that_keeps_the_lock() {
+    use crate::support::pty::ProcessStats;
+    use rustix::fs::{FlockOperation, flock};
+    use std::time::Duration;
+    /// A window that waits for the lock wakes up this many times.
+    const LOCK_RETRIES: u64 = 500;
+    let switches =
+        |pty: &Pty| ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(300)).switches;
+
+    let folder = Folder::with(&[("granary/course", b"")]);
+    let lock = std::fs::File::open(folder.path("granary")).expect("it is there");
+    flock(&lock, FlockOperation::LockExclusive).expect("nothing else locks it");
+    let (mut pty, [_, wrong]) = at_question(&folder, 41);
+    pty.wait_for_frame("another window has locked it");
+
+    let before = switches(&pty);
+    pty.press(&wrong);
+    pty.wait_for_frame("You guessed");
+    let wake_ups = switches(&pty).saturating_sub(before);
+    assert!(wake_ups < LOCK_RETRIES, "{wake_ups} wake-ups");
+
+    flock(&lock, FlockOperation::Unlock).expect("it is locked");
+    quit(pty);
+    let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+    assert!(course.contains(" wrong="), "{course}");
+}

@@ -3,15 +3,14 @@
 //! While a play from a file is open, the loop also wakes up to look at that file.
 
 use super::clock::Clock;
-use super::course::CourseFile;
+use super::course::{CourseFile, CourseWriter};
 use super::screen::Screen;
 use super::session_files::RunFiles;
 use super::signals::Termination;
 use super::watching::{Change, Watcher};
 use super::{clipboard, environment, files};
-use crate::session::course::results::ProblemResult;
 use crate::session::reloading::{self, PlayFile, Version};
-use crate::session::{CourseProgress, LessonProgress, Simulation};
+use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::features::{help, lesson};
@@ -37,12 +36,7 @@ struct Terminal<'a> {
     watcher: Watcher,
     /// The contents that this window wrote last. If the watched file changes to these, it is not reloaded.
     last_written: Option<Version>,
-    /// The message for the user, if the last attempt to save lesson progress has failed.
-    progress_failure: Option<String>,
-    /// The progress that could not be saved, by lesson. It is retried with the next change.
-    unsaved_progress: Vec<(String, LessonProgress)>,
-    /// The practice results that could not be saved. They are retried too.
-    unsaved_results: Vec<ProblemResult>,
+    course: CourseWriter<'a>,
 }
 
 /// The files that a window works with.
@@ -74,13 +68,11 @@ pub fn run(
 ) -> (App, ExitReason) {
     let terminal = Terminal {
         screen,
+        course: CourseWriter::new(files.course),
         files,
         clock: Clock::start(),
         watcher: Watcher::default(),
         last_written: None,
-        progress_failure: None,
-        unsaved_progress: Vec::new(),
-        unsaved_results: Vec::new(),
     };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
@@ -93,13 +85,14 @@ pub fn run(
     };
     if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
-        window.device.save_results(&mut window.app);
+        window.device.course.add_results(window.app.unsaved_results.drain(..));
+        window.device.course.save();
     }
     for run in open_runs(&window.app) {
         window.device.files.run_files.make_newest(run);
     }
     drop(window.device.screen);
-    if let Some(message) = window.device.progress_failure {
+    if let Some(message) = window.device.course.failure() {
         // The terminal may be gone.
         let _ = writeln!(io::stderr(), "granary-tui: {message}");
     }
@@ -117,7 +110,7 @@ fn event_loop(
     mut fetch_news: Option<FetchNews<'_>>,
 ) -> Result<(), Termination> {
     let is_remote = environment::is_remote();
-    let mut reported_progress_failure = None;
+    let mut reported_progress_failure: Option<String> = None;
     loop {
         window.device.screen.update_background_color(&mut window.app.ui.preferences);
         window.draw_if_due()?;
@@ -129,8 +122,8 @@ fn event_loop(
         if !window.device.has_input() {
             if let Some(reason) = window.device.files.run_files.first_failure() {
                 window.warn(format!("this run is not saved for --last: {reason}"));
-            } else if reported_progress_failure != window.device.progress_failure {
-                reported_progress_failure.clone_from(&window.device.progress_failure);
+            } else if reported_progress_failure.as_deref() != window.device.course.failure() {
+                reported_progress_failure = window.device.course.failure().map(str::to_owned);
                 if let Some(message) = &reported_progress_failure {
                     window.warn(message.clone());
                 }
@@ -193,28 +186,10 @@ impl Terminal<'_> {
         if app.unsaved_results.is_empty() {
             return;
         }
-        self.unsaved_results.append(&mut app.unsaved_results);
-        if let Some(saved) = self.save_progress() {
+        self.course.add_results(app.unsaved_results.drain(..));
+        if let Some(saved) = self.course.save() {
             app.ui.preferences.course.progress.problems = saved.problems;
         }
-    }
-
-    /// Returns the contents of the course file, or `None` if it could not be saved.
-    fn save_progress(&mut self) -> Option<CourseProgress> {
-        let saved = self.files.course.update(|course| {
-            for (lesson, progress) in &self.unsaved_progress {
-                course.note(lesson, progress.clone());
-            }
-            for result in &self.unsaved_results {
-                course.record_result(result);
-            }
-        });
-        self.progress_failure = saved.as_ref().err().cloned();
-        if saved.is_ok() {
-            self.unsaved_progress.clear();
-            self.unsaved_results.clear();
-        }
-        saved.ok()
     }
 }
 
@@ -292,8 +267,8 @@ impl Device for Terminal<'_> {
     }
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
-        self.unsaved_progress.push((lesson.to_owned(), progress));
-        self.save_progress();
+        self.course.add_progress(lesson, progress);
+        self.course.save();
     }
 }
 
