@@ -232,11 +232,18 @@ fn the_key_shows_the_same_states_as_the_sheet() {
 }
 
 #[test]
-fn a_key_explains_every_answer_and_repeats_the_term_beside_a_starting_log() {
-    let mut reminder_count = 0;
+fn a_key_explains_every_answer() {
     for number in 500..510 {
         let key = output(&format!("practice {number} --guide"));
         assert_eq!(key.matches("Explanation: ").count(), 6, "{key}");
+    }
+}
+
+#[test]
+fn a_key_repeats_the_term_beside_a_starting_log() {
+    let mut reminder_count = 0;
+    for number in 500..510 {
+        let key = output(&format!("practice {number} --guide"));
         let key = key.split_whitespace().collect::<Vec<_>>().join(" ");
         let Some((before, _)) = key.split_once(", and still has its starting log") else {
             continue;

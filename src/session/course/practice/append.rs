@@ -277,7 +277,8 @@ fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
     } else if !arrival.is_accepted() {
         ("replies without checking the log", REPAIR_LESSON)
     } else if plan.term == MessageTerm::Higher {
-        let refutation = format!("A higher term is no reason to reject. {}", verdict(arrival));
+        let refutation =
+            format!("A message is not rejected for having a higher term. {}", verdict(arrival));
         return Some(Mistake::new("rejects a higher term", "a-higher-term", refutation));
     } else if arrival.old_last() > message.prev.index {
         ("expects the log to end at prevLogIndex", REPAIR_LESSON)

@@ -39,7 +39,7 @@ pub const PRACTICE: &str = "practice";
 const NUMBER_MAX: u64 = 999_999_999_999;
 /// The highest number that is picked at random, so that it is easy to pass on.
 const RANDOM_NUMBER_MAX: u64 = 9_999;
-/// How many sets of logs may fail for one plan after a cluster was run on them, which takes far longer than drawing them.
+/// How many cluster runs may fail for one plan. A run costs far more than drawing logs.
 const FAILED_RUNS_MAX: usize = 2;
 const TITLE_PREFIX: &str = "Practice ";
 

@@ -14,7 +14,7 @@ const APPEND_RUNS_MAX: usize = 6;
 const FAILURES_BEFORE_RELAXING: usize = 4;
 /// How many sets of logs are tried before a plan is changed. A few plans are impossible, or nearly so.
 const LOGS_MAX: usize = 1_500;
-/// The same limit once the fifth question is relaxed. Far more logs suit it then, so a failure points to the other questions.
+/// The limit after the fifth question is relaxed. If no logs suit then, another question is probably the cause.
 const RELAXED_LOGS_MAX: usize = 400;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.

@@ -29,7 +29,8 @@ pub(super) struct Plan {
 
 impl Plan {
     /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
-    /// A combination is rare or left out if [`Repair::mistakes`] cannot give a wrong choice the right choice's sum.
+    /// Combinations in which the sum of the two numbers would reveal the answer are rare or left out: see
+    /// [`Repair::mistakes`].
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (difference, wrong_rejections, wrong_deletions) = weighted(
             rng,
