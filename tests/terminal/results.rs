@@ -1,25 +1,35 @@
-//! Practice results across processes: quitting, `--last`, and two windows.
+//! Practice results and lesson progress across processes: quitting, `--last`, and two windows.
 
 use crate::support::cli::Folder;
 use crate::support::practice::{problem_text, questions};
 use crate::support::pty::{PROGRAM, Pty};
 use granary::play::statement::ANSWER_LETTERS;
-use granary::play::{Instruction, parse_play};
+use granary::play::{Instruction, Play, parse_play};
 
 fn open(folder: &Folder, words: &[&str]) -> Pty {
+    open_until(folder, words, "Practice ")
+}
+
+/// Starts the program with its data in `folder`, and waits until it shows `text`.
+fn open_until(folder: &Folder, words: &[&str], text: &str) -> Pty {
     let path = folder.path_string("");
     let variables = [("XDG_DATA_HOME", &*path), ("XDG_STATE_HOME", &*path)];
     let mut pty = Pty::open_with(200, 50, &[&[PROGRAM], words].concat(), &variables);
-    pty.wait_for_frame("Practice ");
+    pty.wait_for_frame(text);
     pty
+}
+
+/// The argument of `--at` that shows a play's first question.
+fn line_after_first_question(play: &Play) -> String {
+    let index = play.statements.iter().position(|it| matches!(it.what, Instruction::Ask(_)));
+    format!("line {}", play.statements[index.expect("it has a question") + 1].place.line)
 }
 
 /// Opens a problem at its first question. Also returns the keys of the right choice and of a wrong one.
 fn at_question(folder: &Folder, number: u64) -> (Pty, [String; 2]) {
     let play = parse_play(&problem_text(number)).expect("it is a play");
-    let index = play.statements.iter().position(|it| matches!(it.what, Instruction::Ask(_)));
-    let line = play.statements[index.expect("it has a question") + 1].place.line;
-    let mut pty = open(folder, &[&format!("practice-{number}"), "--at", &format!("line {line}")]);
+    let line = line_after_first_question(&play);
+    let mut pty = open(folder, &[&format!("practice-{number}"), "--at", &line]);
     pty.wait_for("skip");
     let right = questions(&play)[0].right;
     (pty, [right, usize::from(right == 0)].map(|it| ANSWER_LETTERS[it].to_lowercase().to_string()))
@@ -110,7 +120,7 @@ fn results_that_cannot_be_saved_are_reported_and_saved_later() {
 fn results_that_could_not_be_saved_are_saved_on_quitting() {
     let folder = Folder::with(&[("granary/course/file", b"")]);
     let (mut pty, [_, wrong]) = at_question(&folder, 41);
-    pty.wait_for("progress is not saved");
+    pty.wait_for("this is a folder");
     pty.press(&wrong);
     pty.wait_for_frame("You guessed");
     // The window saves after it has drawn, so only the next frame shows that it has tried.
@@ -129,8 +139,6 @@ fn a_window_waits_only_once_for_a_process_that_keeps_the_lock() {
     use crate::support::pty::ProcessStats;
     use rustix::fs::{FlockOperation, flock};
     use std::time::Duration;
-    /// A window that waits for the lock wakes up this many times.
-    const LOCK_RETRIES: u64 = 500;
     let switches =
         |pty: &Pty| ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(300)).switches;
 
@@ -140,14 +148,31 @@ fn a_window_waits_only_once_for_a_process_that_keeps_the_lock() {
     let (mut pty, [_, wrong]) = at_question(&folder, 41);
     pty.wait_for_frame("another window has locked it");
 
+    // The window wakes up for each retry, so most of these are from its wait for the lock.
     let before = switches(&pty);
     pty.press(&wrong);
     pty.wait_for_frame("You guessed");
     let wake_ups = switches(&pty).saturating_sub(before);
-    assert!(wake_ups < LOCK_RETRIES, "{wake_ups} wake-ups");
+    assert!(wake_ups < before / 4, "{wake_ups} wake-ups, after {before} for the first wait");
 
     flock(&lock, FlockOperation::Unlock).expect("it is locked");
     quit(pty);
     let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
     assert!(course.contains(" wrong="), "{course}");
+}
+
+#[test]
+fn an_answer_in_a_lesson_is_saved_if_the_keys_that_leave_it_arrive_with_it() {
+    let play = crate::support::cli::read_package_file("assets/lessons/02-first-election.play");
+    let play = parse_play(&play).expect("it is a play");
+    let line = line_after_first_question(&play);
+    for keys in ["bq", "b:lesson 3\rnq"] {
+        let folder = Folder::with(&[]);
+        let mut pty = open_until(&folder, &["lessons/first-election", "--at", &line], "skip");
+        pty.press(keys);
+        pty.end();
+        let course = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+        let saved = course.lines().find(|line| line.starts_with("first-election "));
+        assert!(saved.is_some_and(|line| line.contains(" guesses=2")), "{keys:?}: {course}");
+    }
 }

@@ -237,6 +237,8 @@ impl<D: Device> Window<D> {
         if !self.app.ui.log_panes.is_editing() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
+        // No frame is drawn between the keys of a burst, and this key may leave the lesson.
+        self.save_lesson_progress();
         let now = self.device.now();
         if *input == Input::Resumed {
             self.tick_clock.resume(now);
@@ -477,9 +479,7 @@ impl<D: Device> Window<D> {
         }
         self.app.simulation.saved_focus = self.app.ui.focus_words();
         self.device.show(&mut self.app)?;
-        if let Some((lesson, progress)) = self.app.unsaved_progress.take() {
-            self.device.note(lesson, progress);
-        }
+        self.save_lesson_progress();
         let end = self.device.now();
         // The terminal blocked the write. Do not catch up on time that the user could not see.
         if end.saturating_sub(start) > CATCH_UP_MAX {
@@ -487,5 +487,11 @@ impl<D: Device> Window<D> {
         }
         self.frame_limiter.drawn(end);
         Ok(())
+    }
+
+    pub(super) fn save_lesson_progress(&mut self) {
+        if let Some((lesson, progress)) = self.app.unsaved_progress.take() {
+            self.device.note(lesson, progress);
+        }
     }
 }

@@ -139,6 +139,7 @@ pub(crate) fn answer_question(app: &mut App, choice: usize) -> KeyResult {
         return Err(KeyRefusal::no_such_answer(choice, choice_count));
     }
     // The user may quit before the next page is drawn.
+    super::record_progress(app);
     super::score::record(app);
     if app.ui.presents && is_wrong {
         app.simulation.note_reply_as_read(position);

@@ -85,6 +85,7 @@ pub fn run(
     };
     if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
+        window.save_lesson_progress();
         window.device.course.add_results(window.app.unsaved_results.drain(..));
         window.device.course.save();
     }
@@ -110,7 +111,7 @@ fn event_loop(
     mut fetch_news: Option<FetchNews<'_>>,
 ) -> Result<(), Termination> {
     let is_remote = environment::is_remote();
-    let mut reported_progress_failure: Option<String> = None;
+    let mut reported_progress_failure = None;
     loop {
         window.device.screen.update_background_color(&mut window.app.ui.preferences);
         window.draw_if_due()?;
@@ -122,8 +123,8 @@ fn event_loop(
         if !window.device.has_input() {
             if let Some(reason) = window.device.files.run_files.first_failure() {
                 window.warn(format!("this run is not saved for --last: {reason}"));
-            } else if reported_progress_failure.as_deref() != window.device.course.failure() {
-                reported_progress_failure = window.device.course.failure().map(str::to_owned);
+            } else if reported_progress_failure != window.device.course.failure() {
+                reported_progress_failure = window.device.course.failure();
                 if let Some(message) = &reported_progress_failure {
                     window.warn(message.clone());
                 }
