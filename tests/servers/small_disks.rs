@@ -333,3 +333,28 @@ fn a_replay_says_that_a_new_record_had_no_room_for_its_first_log() {
         assert!(!output.contains("cut short"), "{output}");
     }
 }
+
+/// A write may end the record before the server learns that the copy of the first log has failed.
+#[test]
+fn a_busy_server_says_that_a_new_record_had_no_room_for_its_first_log() {
+    let cluster = Cluster::stopped(1);
+    let Some(_disk) = SmallDisk::under(&cluster, 1, "16m") else { return };
+    let cluster = cluster.start_with("");
+    (0..50).for_each(|number| cluster.set(&key(number), &value(number, 100_000)));
+    let is_done = AtomicBool::new(false);
+    thread::scope(|scope| {
+        let _stop_writers = SetOnDrop(&is_done);
+        for number in 0..4 {
+            let (cluster, is_done) = (&cluster, &is_done);
+            scope.spawn(move || {
+                let deadline = Deadline::start();
+                while !is_done.load(SeqCst) {
+                    deadline.check("the test to end");
+                    cluster.set(&key(number), &value(number, 100_000));
+                }
+            });
+        }
+        assert_eq!(cluster.admin("new-run").0, 0);
+        assert!(cluster.wait_for_output(1, "had no room").contains("enlarge the disk"));
+    });
+}

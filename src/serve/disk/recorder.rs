@@ -11,7 +11,7 @@ use super::progress_file::Checkpoint;
 use super::space::{self, DiskSpace};
 use super::writeback::Writeback;
 use crate::raft::ids::Index;
-use crate::serve::advice::{EMPTIED, NEARLY_FULL, record_end_advice};
+use crate::serve::advice::{EMPTIED, NEARLY_FULL, NO_ROOM_FOR_COPY, record_end_advice};
 use crate::serve::{Notifier, elapsed_ms};
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
@@ -111,7 +111,7 @@ impl Recorder {
         }
         // Even if the record has ended, its files must not be hard links to the live log and snapshot.
         let result = recorder.first_log.replace_links(life.folder);
-        recorder.end_if_failed(result);
+        recorder.end_if_copy_failed(result);
         recorder.checkpoint.starts = recorder.checkpoint.starts.saturating_add(1);
         recorder
     }
@@ -221,7 +221,7 @@ impl Recorder {
         self.reserve = reserve;
         self.end_if_emptied();
         let result = self.first_log.advance(reserve);
-        self.end_if_failed(result);
+        self.end_if_copy_failed(result);
     }
 
     /// Whether a replay still needs the live log and snapshot, because they have not been copied yet.
@@ -245,11 +245,15 @@ impl Recorder {
         }
     }
 
-    fn end_if_failed(&mut self, result: Result<()>) {
-        if let Err(error) = result
-            && self.checkpoint.ended.is_none()
-        {
-            self.end_with_error(&error);
+    fn end_if_copy_failed(&mut self, result: Result<()>) {
+        let Err(error) = result else { return };
+        let is_full = files::is_disk_full(&error);
+        let reason = if is_full { NO_ROOM_FOR_COPY.to_owned() } else { format!("{error:#}") };
+        // A write may have ended the record during the copy. That warning advised a new run, which would not help.
+        let needs_correction =
+            self.checkpoint.ended.as_deref() == Some(NEARLY_FULL) && reason == NO_ROOM_FOR_COPY;
+        if self.checkpoint.ended.is_none() || needs_correction {
+            self.end(reason);
         }
     }
 
