@@ -233,16 +233,13 @@ impl Prompt {
 
     /// Recalls the previous history line. Returns whether there is one.
     pub fn older(&mut self, history: &TypedLines) -> bool {
-        let (draft, index) = match self.recalled.take() {
-            Some(recalled) => (recalled.draft, recalled.index),
-            None => (self.text.clone(), history.lines.len()),
-        };
-        let older_index = index.min(history.lines.len()).checked_sub(1);
-        if let Some(older_index) = older_index {
-            self.set_text(&history.lines[older_index]);
-        }
-        self.recalled = Some(RecalledLine { draft, index: older_index.unwrap_or(0) });
-        older_index.is_some()
+        let count = history.lines.len();
+        let current = self.recalled.as_ref().map_or(count, |it| it.index.min(count));
+        let Some(index) = current.checked_sub(1) else { return false };
+        let draft = self.recalled.take().map_or_else(|| self.text.clone(), |it| it.draft);
+        self.set_text(&history.lines[index]);
+        self.recalled = Some(RecalledLine { draft, index });
+        true
     }
 
     /// Recalls the next history line, or the draft after the last one. Returns whether there is one.

@@ -1,5 +1,6 @@
 //! Line editing at the prompt: the cursor, completion, history and suggestions.
 
+use crate::support::window::TestWindow;
 use granary::tui::groups::groups;
 use granary::tui::input::{Key, KeyCode};
 use granary::tui::prompt::{
@@ -250,4 +251,9 @@ fn typing_or_pasting_replaces_a_suggested_name() {
     let mut verb = Prompt::open(PromptKind::Verb, "submit set ");
     verb.edit(Key::char('x'));
     assert_eq!(verb.text(), "submit set x", "a beginning stays");
+}
+
+#[test]
+fn down_keeps_the_text_if_up_has_recalled_nothing() {
+    TestWindow::of(3).keys("c city= Up oslo Down").sees("city=oslo");
 }
