@@ -113,3 +113,19 @@ fn a_play_that_exceeds_its_budget_is_not_handed_out() {
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(ran.err.contains("takes too long"), "{}", ran.err);
 }
+
+#[test]
+fn a_saved_run_that_is_too_large_for_a_play_can_be_run_and_searched() {
+    let writes = format!("submit key={}\ntick 3\n", "v".repeat(60_000)).repeat(20);
+    let many_statements = "repeat 60000: reset counters\n".repeat(2);
+    for body in [writes, many_statements] {
+        let play = format!("cluster 3\nelect s1\ntick 5\n{body}");
+        let session = format!("{}\n{play}", granary::session::saved::journal::MAGIC);
+        for (text, is_accepted) in [(play, false), (session, true)] {
+            for command in [&["run", "-"][..], &["find", "leader s1", "-"]] {
+                let output = crate::support::cli::run_with(command, text.as_bytes());
+                assert_eq!(output.code == 0, is_accepted, "{command:?}: {}", output.err);
+            }
+        }
+    }
+}

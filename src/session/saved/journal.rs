@@ -34,7 +34,7 @@ use crate::sim::cluster::Action;
 use crate::sim::history::tree::{PathRecord, RunSummary, Tree};
 use crate::sim::history::{BranchId, History, Moment, Remark};
 use crate::sim::play::print::{header_text, saved_header, statement_text};
-use crate::sim::play::statement::Instruction;
+use crate::sim::play::statement::{Instruction, SESSION_MAGIC};
 use std::fmt::Write;
 use std::sync::Arc;
 
@@ -42,7 +42,7 @@ use std::sync::Arc;
 pub use crate::session::old_names::saved_journal::*;
 
 /// The first bytes of a session.
-pub const MAGIC: &str = "# Written by granary-tui while it was done.";
+pub const MAGIC: &str = SESSION_MAGIC;
 
 /// The comment after [`MAGIC`], which tells a reader how to use the file.
 const HELP: &str = "\

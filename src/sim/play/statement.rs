@@ -22,6 +22,12 @@ pub const TEXT_BYTES_MAX: usize = 1 << 20;
 pub const STATEMENTS_MAX: usize = 100_000;
 /// The maximum size in bytes after expanding `repeat`, which guards against repeating a long line many times.
 pub const REPEATED_BYTES_MAX: usize = 64 << 20;
+/// The first bytes of a session.
+pub(crate) const SESSION_MAGIC: &str = "# Written by granary-tui while it was done.";
+/// The maximum size of a session that is read as a play. A run is saved as a session if it is too long for a play.
+const SESSION_BYTES_MAX: usize = 64 << 20;
+/// The maximum number of statements in such a session.
+pub(super) const SESSION_STATEMENTS_MAX: usize = 2_000_000;
 /// The maximum nesting depth of `repeat`.
 pub const REPEAT_DEPTH_MAX: usize = 32;
 /// The default upper bound for counts.
@@ -294,4 +300,10 @@ impl Instruction {
     pub fn act(action: Action) -> Self {
         Self::Act { action, name: None }
     }
+}
+
+/// The maximum size of a text that begins with these bytes. It is larger for a session than for any other play.
+#[doc(hidden)]
+pub fn text_bytes_max(start: &[u8]) -> usize {
+    if start.starts_with(SESSION_MAGIC.as_bytes()) { SESSION_BYTES_MAX } else { TEXT_BYTES_MAX }
 }

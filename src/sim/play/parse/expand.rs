@@ -7,7 +7,8 @@ use super::scope::Scope;
 use super::typed::{Source, read_prompt_statement};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{
-    Instruction, REPEATED_BYTES_MAX, STATEMENTS_MAX, SourcePosition, Statement,
+    Instruction, REPEATED_BYTES_MAX, SESSION_STATEMENTS_MAX, STATEMENTS_MAX, SourcePosition,
+    Statement,
 };
 use crate::sim::play::token::{Token, TokenKind, TokenText};
 use crate::sim::play::verbs::{Form, verb_named};
@@ -17,6 +18,7 @@ pub(super) struct Expander<'t> {
     tokens: &'t [Token<'t>],
     pub(super) scope: Scope,
     pub(super) statements: Vec<Statement>,
+    pub(super) statements_max: usize,
     /// The total size of the statements so far.
     pub(super) bytes: usize,
     /// Where the previous statement's tokens begin, or `None` if parsing them again could give a different result. This
@@ -26,7 +28,14 @@ pub(super) struct Expander<'t> {
 
 impl<'t> Expander<'t> {
     pub(super) fn new(tokens: &'t [Token<'t>], scope: Scope) -> Self {
-        Self { tokens, scope, statements: Vec::new(), bytes: 0, repeatable_start: None }
+        Self {
+            tokens,
+            scope,
+            statements: Vec::new(),
+            statements_max: STATEMENTS_MAX,
+            bytes: 0,
+            repeatable_start: None,
+        }
     }
 
     /// Expands the items. `iteration` is the counter of the innermost `repeat`, if any.
@@ -106,8 +115,8 @@ impl<'t> Expander<'t> {
     }
 
     fn check_limits(&self, position: SourcePosition) -> Result<(), ParseError> {
-        if self.statements.len() >= STATEMENTS_MAX {
-            return Err(too_long(position));
+        if self.statements.len() >= self.statements_max {
+            return Err(too_long(position, self.statements_max));
         }
         if self.bytes > REPEATED_BYTES_MAX {
             return Err(too_large(position));
@@ -116,9 +125,9 @@ impl<'t> Expander<'t> {
     }
 }
 
-fn too_long(position: SourcePosition) -> ParseError {
+fn too_long(position: SourcePosition, statements_max: usize) -> ParseError {
     let message = format!(
-        "the play is too long: the limit is {STATEMENTS_MAX} statements, including repetitions"
+        "the play is too long: the limit is {statements_max} statements, including repetitions"
     );
     ParseError::custom(position, message)
 }
@@ -133,7 +142,9 @@ fn too_large(position: SourcePosition) -> ParseError {
 
 /// Whether the error is about the size of the whole play, so that every later statement would repeat it.
 pub(super) fn is_over_limit(error: &ParseError) -> bool {
-    [too_long(error.place), too_large(error.place)].contains(error)
+    let place = error.place;
+    [too_long(place, STATEMENTS_MAX), too_long(place, SESSION_STATEMENTS_MAX), too_large(place)]
+        .contains(error)
 }
 
 /// Returns the bytes that a token counts towards the size limit: its text and one separator.

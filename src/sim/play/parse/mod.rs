@@ -23,7 +23,9 @@ mod words;
 use super::lesson;
 use super::names::NamesInUse;
 use super::parse_error::ParseError;
-use super::statement::{Play, SourcePosition, Statement, TEXT_BYTES_MAX};
+use super::statement::{
+    Play, SESSION_MAGIC, SESSION_STATEMENTS_MAX, SourcePosition, Statement, text_bytes_max,
+};
 use super::token::{Symbol, Token, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
 use crate::raft::text::decode;
@@ -47,7 +49,7 @@ pub fn parse_play(text: &str) -> Result<Play, ParseError> {
 
 /// Parses a play whose header starts from `defaults`, so that its own settings take priority.
 pub fn parse_play_with_defaults(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
-    check_size(text.len())?;
+    check_size(text.as_bytes())?;
     let normalized = normalize(text);
     parse_normalized(&normalized, defaults, &mut 0)
         .map_err(|error| with_advice(text, &normalized, error))
@@ -79,8 +81,11 @@ fn read_play(
     bytes_read: &mut usize,
 ) -> Result<Play, ParseError> {
     let (mut header, body) = read_header(&tokens.list, outline, defaults)?;
-    let statements =
-        read_statements(tokens, body, header.scope(), outline.is_complete(), bytes_read)?;
+    let mut expander = Expander::new(&tokens.list, header.scope());
+    if text.starts_with(SESSION_MAGIC) {
+        expander.statements_max = SESSION_STATEMENTS_MAX;
+    }
+    let statements = read_statements(expander, body, outline.is_complete(), bytes_read)?;
     header.infer_behaviour(text);
     Ok(Play { title: header.title, about: header.about, setup: header.setup, statements })
 }
@@ -93,7 +98,7 @@ const OTHER_FORMATS: [(&[u8], &str); 2] = [
 
 /// Parses a play from the bytes of a file.
 pub fn parse_bytes(bytes: &[u8]) -> Result<Play, ParseError> {
-    check_size(bytes.len())?;
+    check_size(bytes)?;
     let bytes = decode(bytes);
     for (signature, advice) in OTHER_FORMATS {
         if bytes.starts_with(signature) {
@@ -121,7 +126,7 @@ pub(crate) fn parse_line_from(
     setup: &Setup,
     names: &NamesInUse,
 ) -> Result<Vec<Statement>, ParseError> {
-    check_size(text.len())?;
+    check_size(text.as_bytes())?;
     read_line(text, Scope { source, ..Scope::new(setup.nodes, names.clone()) })
 }
 
@@ -144,7 +149,8 @@ fn read_line(text: &str, scope: Scope) -> Result<Vec<Statement>, ParseError> {
     let text = normalize(text);
     let tokens = tokens(&text);
     let outline = outline(&tokens);
-    let result = read_statements(&tokens, &outline.items, scope, outline.is_complete(), &mut 0);
+    let expander = Expander::new(&tokens.list, scope);
+    let result = read_statements(expander, &outline.items, outline.is_complete(), &mut 0);
     earliest_error(result, outline.error)
 }
 
@@ -166,13 +172,11 @@ pub(super) fn is_action_prefix(text: &str, scope: &Scope) -> bool {
 /// Parses the outline's items into statements. `is_complete` is false if an error cut the outline short; an `ask`
 /// without an `answer` is then not reported.
 fn read_statements(
-    tokens: &Tokens<'_>,
+    mut expander: Expander<'_>,
     items: &[OutlineItem],
-    scope: Scope,
     is_complete: bool,
     bytes_read: &mut usize,
 ) -> Result<Vec<Statement>, ParseError> {
-    let mut expander = Expander::new(&tokens.list, scope);
     let syntax_error = expander.expand(items, None).err();
     *bytes_read += expander.bytes;
     let has_all_statements = is_complete && syntax_error.is_none();
@@ -195,11 +199,15 @@ fn earliest_error<T>(
     }
 }
 
-fn check_size(bytes: usize) -> Result<(), ParseError> {
-    if bytes <= TEXT_BYTES_MAX {
+fn check_size(text: &[u8]) -> Result<(), ParseError> {
+    let (bytes, bytes_max) = (text.len(), text_bytes_max(text));
+    if bytes <= bytes_max {
         return Ok(());
     }
-    let message = format!("the play is too large: it has {bytes} bytes, and the limit is 1 MiB");
+    let message = format!(
+        "the play is too large: it has {bytes} bytes, and the limit is {} MiB",
+        bytes_max >> 20
+    );
     Err(ParseError::custom(SourcePosition::START, message))
 }
 
@@ -221,7 +229,7 @@ pub(super) fn expected_after(text: &str, scope: &Scope) -> Vec<Expected> {
     let Tokens { mut list, mistake: None, end } = tokens(&text) else {
         return Vec::new();
     };
-    if check_size(text.len()).is_err() {
+    if check_size(text.as_bytes()).is_err() {
         return Vec::new();
     }
     list.retain(|token| !token.is_line_end());

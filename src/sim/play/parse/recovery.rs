@@ -33,7 +33,7 @@ const SERVER_ADDING_VERBS: [&str; 2] = ["add", "learner"];
 /// Returns up to ten syntax errors. The first is the one that [`super::parse_play`] reports; the others are sorted by
 /// position.
 pub fn syntax_errors(text: &str) -> Vec<ParseError> {
-    if let Err(error) = check_size(text.len()) {
+    if let Err(error) = check_size(text.as_bytes()) {
         return vec![error];
     }
     let normalized = normalize(text);
