@@ -76,7 +76,7 @@ fn a_candidate_that_asks_again_can_still_win() {
     let split = "crash s5; elect s1; elect s2; deliver s2->s4; tick 3";
     window(PIPELINED, split).line("restart s5").sees("no server can win term 1.");
     let mut paper = window(PAPER, split);
-    paper.sees("no server can win term 1 without s5.");
+    paper.sees("as things stand, no candidate can win term 1.");
     paper.line("restart s5").misses("can win").line("tick 5").sees("leads term 1");
 
     let lost_votes = "elect s3; tick; drop *->s3 all";

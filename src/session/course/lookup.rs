@@ -2,11 +2,9 @@
 
 use super::practice::Problem;
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
+use crate::raft::node::event::words::NUMBER_WORDS;
 use crate::raft::text::visible;
 use crate::sim::play::names::is_number;
-
-const NUMBER_WORDS: [&str; 10] =
-    ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
 
 /// Returns the usual name of the play that a request such as `8`, `challenge 2` or `practice` means. `entropy` picks a
 /// practice problem if the request has no number. Returns `None` for any other request. The error is a message for the

@@ -1,7 +1,7 @@
 //! Milestones: the moments of a run at which a lecturer would stop. Keys, captions, replays and slides all ask here.
 //!
 //! [`rule`] picks the *key events* of each step as it runs, and [`rounds`] groups them. A round's milestone is its last
-//! step with a key event. A note or a mark is a milestone too, and ends the round.
+//! step with a key event. A [`Conclusion`] counts as a key event of the step that led to it. A note or a mark is a milestone too, and ends the round.
 
 pub(super) mod rounds;
 mod rule;
@@ -10,15 +10,18 @@ use super::chaos::Chaos;
 use super::feed::Feed;
 use super::feed::branches::{Branches, Dated};
 use super::look_ahead::{LookAhead, StepAhead};
+use super::why::facts_of;
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::AppendDenial;
 use crate::sim::cluster::action::{Action, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
+use crate::sim::explain::conclusions::{Conclusion, Conflict, Rest};
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::Run;
 use rounds::{FinishedStep, Round};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use thiserror::Error;
 
 /// Why an event matters, the most important first.
@@ -29,25 +32,37 @@ pub(crate) enum Kind {
     Deletion,
     Win,
     StepDown,
+    /// A leader sends a message that would make a follower delete entries.
+    Conflict,
     Rejection,
     /// A leader's commit.
     Commit,
     /// A follower appends the entries that a repair has led to, or installs a snapshot.
     CatchUp,
+    SplitVote,
     /// A campaign, a vote or a refusal.
     Election,
+    /// A server learns of a higher term from that term's leader.
+    NewTerm,
+    /// A server refuses a candidate because it has voted for another.
+    AlreadyVoted,
     Other,
+    Rest,
 }
 
 /// An event that matters.
 #[derive(Clone, Debug)]
 pub(crate) struct KeyEvent {
+    /// For a conclusion, this only identifies the step.
     pub(crate) event: ClusterEvent,
     pub(crate) kind: Kind,
+    pub(crate) conclusion: Option<Arc<Conclusion>>,
     /// Whether it violated an invariant.
     pub(crate) is_alarm: bool,
     /// The step count after its step.
     steps: u64,
+    /// Whether the cluster was at rest after its step.
+    is_at_rest: bool,
     round: Round,
 }
 
@@ -58,13 +73,28 @@ impl Dated for KeyEvent {
 }
 
 impl KeyEvent {
-    /// The order of importance. The lowest comes first in a caption.
-    pub(crate) fn rank(&self) -> (bool, Kind) {
-        (!self.is_alarm, self.kind)
+    /// The order of importance, the most important first. A request matters less than its immediate answer.
+    pub(crate) fn rank(&self) -> (bool, Kind, bool) {
+        (!self.is_alarm, self.kind, matches!(self.event.fact, Fact::Asked { .. }))
     }
 
-    /// The event's server, if the event is a step in the repair of its log.
+    /// Whether an event is due to a message that was sent during this event's round, or after it.
+    pub(crate) fn precedes_round_of(&self, event: &ClusterEvent) -> bool {
+        self.round.is_over_at(event)
+    }
+
+    pub(crate) fn conflict(&self) -> Option<&Conflict> {
+        match self.conclusion.as_deref()? {
+            Conclusion::Conflict(conflict) => Some(conflict),
+            _ => None,
+        }
+    }
+
+    /// The server whose log is being repaired, if the event is a step in that repair.
     pub(crate) fn repaired_follower(&self) -> Option<NodeId> {
+        if self.conclusion.is_some() {
+            return self.conflict().map(|it| it.follower);
+        }
         let is_repair = match self.event.fact {
             Fact::Node(Event::AppendRefused { why, .. }) => {
                 !matches!(why, AppendDenial::StaleTerm { .. })
@@ -86,7 +116,7 @@ pub(crate) struct Milestone<'a> {
 }
 
 impl<'a> Milestone<'a> {
-    /// The event that its caption begins with.
+    /// The event whose sentence is bold in its caption, and which the Why pane explains.
     pub(crate) fn main_event(&self) -> Option<&'a KeyEvent> {
         self.events.iter().copied().min_by_key(|it| it.rank())
     }
@@ -95,7 +125,9 @@ impl<'a> Milestone<'a> {
 /// Why the run did not go to another milestone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub(crate) enum NoMilestone {
-    #[error("there is no milestone in the next {0} ticks, so no time has passed")]
+    #[error("Nothing more happens by itself.")]
+    AtRest,
+    #[error("There is no milestone in the next {0} ticks.")]
     NoneWithin(u64),
     #[error("there is no later milestone in this run")]
     NoneLeft,
@@ -115,13 +147,16 @@ pub(crate) struct Milestones<'a> {
 }
 
 impl<'a> Milestones<'a> {
-    /// The key events up to the current moment that the feed still has, newest first.
+    /// The key events up to the current moment that the feed still has, newest first, without the conclusions.
     pub(crate) fn key_events(self) -> impl Iterator<Item = &'a KeyEvent> {
+        self.with_conclusions().filter(|it| it.conclusion.is_none())
+    }
+
+    fn with_conclusions(self) -> impl Iterator<Item = &'a KeyEvent> {
         let oldest = self.feed.get(self.feed.contiguous_from()).map(|event| event.id);
-        self.feed
-            .key_events
-            .newest_first()
-            .take_while(move |it| oldest.is_some_and(|id| it.event.id >= id))
+        let is_complete = self.feed.dropped_count() == 0;
+        let events = self.feed.key_events.newest_first();
+        events.take_while(move |it| is_complete || oldest.is_some_and(|id| it.event.id >= id))
     }
 
     /// The last milestone up to the current moment. Within a round, it has the key events so far.
@@ -132,14 +167,14 @@ impl<'a> Milestones<'a> {
     /// The last milestone that has visible events, without its other events.
     pub(crate) fn latest_with(
         self,
-        is_visible: impl Fn(&ClusterEvent) -> bool,
+        is_visible: impl Fn(&KeyEvent) -> bool,
     ) -> Option<Milestone<'a>> {
         self.last_round(is_visible).into_iter().rfind(|it| !it.events.is_empty())
     }
 
     /// The milestones of the last round that has visible events, and those of all remarks so far.
-    fn last_round(self, is_visible: impl Fn(&ClusterEvent) -> bool) -> Vec<Milestone<'a>> {
-        let mut visible = self.key_events().filter(|it| is_visible(&it.event)).peekable();
+    fn last_round(self, is_visible: impl Fn(&KeyEvent) -> bool) -> Vec<Milestone<'a>> {
+        let mut visible = self.with_conclusions().filter(|it| is_visible(it)).peekable();
         let round = visible.peek().map(|it| it.round);
         let events: Vec<_> = visible.take_while(|it| Some(it.round) == round).collect();
         self.group(events.into_iter().rev(), self.history.here())
@@ -227,6 +262,7 @@ impl<'a> Milestones<'a> {
         for key_event in recent.into_iter().rev() {
             key_events.push(moment.branch, key_event.clone());
         }
+        let is_at_rest = chaos.is_none() && Rest::is_lasting(&facts_of(&copy));
         let mut ahead = LookAhead::new(copy, chaos);
         let mut found: Option<(Round, u64)> = None;
         while let Some(step) = ahead.advance() {
@@ -248,6 +284,10 @@ impl<'a> Milestones<'a> {
                 break;
             }
         }
-        found.map(|(_, count)| count).ok_or(NoMilestone::NoneWithin(ahead.ticks_covered()))
+        match found {
+            Some((_, count)) => Ok(count),
+            None if is_at_rest => Err(NoMilestone::AtRest),
+            None => Err(NoMilestone::NoneWithin(ahead.ticks_covered())),
+        }
     }
 }

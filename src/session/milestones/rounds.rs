@@ -8,8 +8,11 @@ use crate::session::feed::branches::Branches;
 use crate::sim::cluster::Step;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
+use crate::sim::explain::conclusions::{Conclusion, Rest};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
+use std::cell::LazyCell;
+use std::sync::Arc;
 
 /// The delivery of the messages that were in flight at some moment, or one action of the user.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,6 +22,12 @@ pub(super) struct Round {
     /// The newest message that had been sent before that step.
     last_message: MessageNumber,
     span: Span,
+}
+
+impl Round {
+    pub(super) fn is_over_at(self, event: &ClusterEvent) -> bool {
+        matches!(event.cause, Cause::Message(number) if number > self.last_message)
+    }
 }
 
 /// A stretch of the run that no round reaches beyond.
@@ -43,17 +52,45 @@ pub(in crate::session) struct FinishedStep<'a> {
 impl FinishedStep<'_> {
     /// Appends the step's key events to those of its path.
     pub(in crate::session) fn record(&self, key_events: &mut Branches<KeyEvent>) {
+        let Some(first) = self.events.first() else { return };
         let violations = self.run.checker().violations();
+        let Moment { branch, steps } = self.moment;
+        let was_at_rest = key_events.newest_first().next().is_some_and(|it| it.is_at_rest);
+        let rest = LazyCell::new(|| Rest::of(self.run.view()));
         let mut round = None;
-        for event in self.events {
-            let is_alarm = violations.iter().any(|violation| violation.event == event.id);
-            let kind = Rule { run: self.run, earlier: key_events }.kind_of(event);
-            let Some(kind) = kind.or(is_alarm.then_some(Kind::Other)) else { continue };
+        let mut push = |key_events: &mut Branches<KeyEvent>,
+                        event: &ClusterEvent,
+                        kind,
+                        conclusion: Option<Conclusion>| {
+            let is_alarm = conclusion.is_none() && violations.iter().any(|it| it.event == event.id);
+            let Some(kind) = Option::or(kind, is_alarm.then_some(Kind::Other)) else { return };
             let round = *round.get_or_insert_with(|| self.round_after(key_events));
-            let Moment { branch, steps } = self.moment;
-            key_events
-                .push(branch, KeyEvent { event: event.clone(), kind, is_alarm, steps, round });
+            let (event, conclusion, is_at_rest) =
+                (event.clone(), conclusion.map(Arc::new), rest.is_some());
+            key_events.push(
+                branch,
+                KeyEvent { event, kind, conclusion, is_alarm, steps, is_at_rest, round },
+            );
+        };
+        for event in self.events {
+            let kind = self.rule(key_events).kind_of(event);
+            push(key_events, event, kind, None);
         }
+        for event in self.events {
+            if let Some(conflict) = self.rule(key_events).new_conflict(event) {
+                push(key_events, event, Some(Kind::Conflict), Some(Conclusion::Conflict(conflict)));
+            }
+        }
+        if let Some(split_vote) = self.rule(key_events).new_split_vote(steps) {
+            push(key_events, first, Some(Kind::SplitVote), Some(Conclusion::SplitVote(split_vote)));
+        }
+        if !was_at_rest && let Some(rest) = *rest {
+            push(key_events, first, Some(Kind::Rest), Some(Conclusion::Rest(rest)));
+        }
+    }
+
+    fn rule<'r>(&'r self, earlier: &'r Branches<KeyEvent>) -> Rule<'r> {
+        Rule { run: self.run, step_events: self.events, earlier }
     }
 
     /// The round of the previous key event if this step continues it, and otherwise a new one.
@@ -61,7 +98,7 @@ impl FinishedStep<'_> {
         let span = self.span();
         if let Some(&KeyEvent { round, steps, .. }) = key_events.newest_first().next()
             && round.span == span
-            && self.events.iter().all(|it| !matches!(it.cause, Cause::Message(number) if number > round.last_message))
+            && !self.events.iter().any(|it| round.is_over_at(it))
             && !(matches!(span, Span::Tick(_)) && self.has_user_acted_since(steps))
             // An alarm stops the run at its own step.
             && !key_events.newest_first().take_while(|it| it.steps == steps).any(|it| it.is_alarm)

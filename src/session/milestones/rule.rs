@@ -5,16 +5,17 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
-use crate::raft::node::event::{AppendDenial, CommitCause};
+use crate::raft::node::event::{AppendDenial, CommitCause, VoteDenial};
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageKind;
 use crate::session::feed::branches::Branches;
 use crate::session::why::facts_of;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
-use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, RequestId};
+use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, Outcome, RequestId};
 use crate::sim::cluster::{NodeView, Step, looks_like_load};
+use crate::sim::explain::conclusions::{Conclusion, Conflict, SplitVote};
 use crate::sim::explain::mentions::sender;
-use crate::sim::explain::wording::removed::has_removed_entries;
+use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::play::Run;
 
 /// The most key events that a decision looks back on.
@@ -23,6 +24,7 @@ pub(super) const LOOK_BACK_MAX: usize = 1024;
 pub(super) struct Rule<'a> {
     /// The run right after the step.
     pub(super) run: &'a Run,
+    pub(super) step_events: &'a [ClusterEvent],
     pub(super) earlier: &'a Branches<KeyEvent>,
 }
 
@@ -37,7 +39,14 @@ impl Rule<'_> {
                 (why == Loss::Dropped && !(is_replay && kind.is_routine())).then_some(Kind::Action)
             }
             Fact::Asked { .. } => self.is_users_step().then_some(Kind::Action),
-            Fact::Answered { request, .. } => self.is_typed(request).then_some(Kind::Other),
+            Fact::Answered { request, ref outcome } => {
+                let is_immediate = self.is_users_step() && !matches!(outcome, Outcome::Unknown(_));
+                self.is_typed(request).then_some(if is_immediate {
+                    Kind::Action
+                } else {
+                    Kind::Other
+                })
+            }
             Fact::Copied { .. } => {
                 let is_asked =
                     matches!(self.step(), Some(Step::Message(_, MessageAction::Duplicate)));
@@ -69,6 +78,11 @@ impl Rule<'_> {
                 let is_futile = self.has_campaigned(server, |_| true) && self.is_cut_off(server);
                 (Kind::Election, !is_futile && !self.repeats_prevote(server, decision))
             }
+            Event::VoteDenied { to, why: VoteDenial::AlreadyVoted { .. }, .. }
+                if event.off.is_none() =>
+            {
+                (Kind::AlreadyVoted, self.is_awaited_vote(event, to))
+            }
             Event::VoteGranted { to, .. }
             | Event::VoteDenied { to, .. }
             | Event::PrevoteGranted { to, .. }
@@ -78,9 +92,10 @@ impl Rule<'_> {
             }
             Event::Leader { .. } => (Kind::Win, true),
             Event::SteppedDown { was, .. } => (Kind::StepDown, was == Role::Leader),
+            Event::TermAdopted { .. } => (Kind::NewTerm, self.has_found_leader()),
             Event::AppendRefused { .. } => (Kind::Rejection, !self.repeats_rejection(event)),
             Event::Truncated { .. } => (Kind::Deletion, true),
-            Event::Installed { .. } if has_removed_entries(event, self.run) => {
+            Event::Installed { .. } if Deletion::by_event(self.run, event).is_some() => {
                 (Kind::Deletion, true)
             }
             Event::Installed { .. } => (Kind::CatchUp, true),
@@ -104,6 +119,51 @@ impl Rule<'_> {
         matters.then_some(kind)
     }
 
+    /// Returns the conflict that a sent message would repair, unless an earlier milestone has shown it.
+    pub(super) fn new_conflict(&self, event: &ClusterEvent) -> Option<Conflict> {
+        Conflict::of(self.run, event, |leader, term, follower| {
+            let is_win = |it: &KeyEvent| it.kind == Kind::Win && it.event.node == Some(leader);
+            let has_failed_check = self.recent().take_while(|it| !is_win(it)).any(|it| {
+                it.repaired_follower() == Some(follower)
+                    && matches!(it.event.fact, Fact::Node(Event::AppendRefused { from, .. }) if from == leader)
+            });
+            let since_action =
+                self.recent_with_conclusions().take_while(|it| it.kind != Kind::Action);
+            let mut shown = since_action.filter_map(KeyEvent::conflict);
+            !has_failed_check && !shown.any(|it| (it.follower, it.term) == (follower, term))
+        })
+    }
+
+    /// Returns the split vote that the step with this count has completed.
+    pub(super) fn new_split_vote(&self, steps: u64) -> Option<SplitVote> {
+        let ends_vote_message = self.step_events.iter().any(|it| {
+            matches!(it.fact, Fact::Delivered { kind, .. } | Fact::Lost { kind, .. } if matches!(kind, MessageKind::Vote | MessageKind::VoteReply))
+        });
+        if !ends_vote_message && self.earlier.newest_first().next()?.steps != steps {
+            return None;
+        }
+        let matters = |candidate, term| {
+            self.has_campaigned(
+                candidate,
+                |it| matches!(it, Event::Campaign { term: its, .. } if its == term),
+            ) || !self.is_cut_off(candidate)
+        };
+        let split_vote =
+            SplitVote::of(self.run.view(), self.run.checker().last_won_term(), matters)?;
+        let mut shown = self.recent_with_conclusions().filter_map(|it| it.conclusion.as_deref());
+        let is_shown =
+            shown.any(|it| matches!(it, Conclusion::SplitVote(it) if it.term == split_vote.term));
+        (!is_shown).then_some(split_vote)
+    }
+
+    /// Whether the step's server begins to follow a leader, and was not a leader itself.
+    fn has_found_leader(&self) -> bool {
+        let facts = || self.step_events.iter().map(|it| &it.fact);
+        facts().any(|it| matches!(it, Fact::Node(Event::Follows { .. })))
+            && !facts()
+                .any(|it| matches!(it, Fact::Node(Event::SteppedDown { was: Role::Leader, .. })))
+    }
+
     fn step(&self) -> Option<&Step> {
         self.run.last_step().map(|(step, _)| step)
     }
@@ -120,8 +180,12 @@ impl Rule<'_> {
         )
     }
 
-    fn recent(&self) -> impl Iterator<Item = &KeyEvent> {
+    fn recent_with_conclusions(&self) -> impl Iterator<Item = &KeyEvent> {
         self.earlier.newest_first().take(LOOK_BACK_MAX)
+    }
+
+    fn recent(&self) -> impl Iterator<Item = &KeyEvent> {
+        self.recent_with_conclusions().filter(|it| it.conclusion.is_none())
     }
 
     /// The key events since the user last acted or a server won, including that event. The newest comes first.

@@ -75,6 +75,10 @@ impl Circumstances for Simulation {
         self.history.current_run().request(id)
     }
 
+    fn is_safe(&self) -> bool {
+        self.history.current_run().checker().is_safe()
+    }
+
     fn message_name(&self, event: &ClusterEvent) -> Option<String> {
         // The feed does not know a message that was sent long before the event.
         self.feed().message_of(event.id).or_else(|| {

@@ -11,6 +11,7 @@
 pub mod causes;
 #[doc(hidden)]
 pub mod claim;
+pub(crate) mod conclusions;
 pub(crate) mod conflict;
 mod counts;
 pub(crate) mod disturbance;

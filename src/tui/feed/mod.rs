@@ -1,7 +1,8 @@
 //! Turns the session's events into the rows of the Why pane: decides which are shown, and which share a row. Nothing
 //! here draws.
 //!
-//! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out. The other files each read one kind of fact from
+//! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out, and [`round`] makes the rows of a caption.
+//! The other files each read one kind of fact from
 //! the events. A row's sentence is in [`step_words`](crate::tui::view_model::step_words).
 
 pub(crate) mod digest;
@@ -9,5 +10,6 @@ pub(crate) mod filter;
 pub(crate) mod recurrence;
 pub(crate) mod refusals;
 pub(crate) mod rejections;
+pub(crate) mod round;
 pub(crate) mod rows;
 pub(crate) mod transition;

@@ -72,7 +72,7 @@ pub(crate) fn feed_rows_with_pinned(
     walked: Option<&ClusterEvent>,
     pinned: Option<EventId>,
 ) -> Vec<FeedRow> {
-    rows_from(0, None, simulation, filter, walked, pinned)
+    rows_from(0, simulation, filter, walked, pinned)
 }
 
 /// At least `count` rows from the end of a long, unfiltered feed, without the work of grouping all of it. `None` if the
@@ -86,8 +86,7 @@ pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<F
         // of an election.
         let is_campaign = matches!(event.fact, Fact::Node(Event::Campaign { .. }));
         if age >= RECENT_EVENTS_MIN && (!has_folds || is_campaign) {
-            let rows =
-                rows_from(feed.len() - 1 - age, None, simulation, &FeedFilter::Off, None, None);
+            let rows = rows_from(feed.len() - 1 - age, simulation, &FeedFilter::Off, None, None);
             // The first rows may lack events from before the start.
             return (rows.len() > count + FOLD_LINES_MAX).then_some(rows);
         }
@@ -95,23 +94,9 @@ pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<F
     None
 }
 
-/// The rows of these events alone, whose ids are in order.
-pub(crate) fn rows_of_events(simulation: &Simulation, ids: &[EventId]) -> Vec<FeedRow> {
-    let Some(first) = ids.first() else { return Vec::new() };
-    rows_from(
-        simulation.feed().position_of(*first),
-        Some(ids),
-        simulation,
-        &FeedFilter::Off,
-        None,
-        None,
-    )
-}
-
-/// Groups the events from the feed position `start` on. If `only` is set, skips all other events.
+/// Groups the events from the feed position `start` on.
 fn rows_from(
     start: usize,
-    only: Option<&[EventId]>,
     simulation: &Simulation,
     filter: &FeedFilter,
     walked: Option<&ClusterEvent>,
@@ -131,9 +116,7 @@ fn rows_from(
     let is_violation =
         |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
     let is_shown = |event: &&ClusterEvent| {
-        if let Some(ids) = only {
-            ids.binary_search(&event.id).is_ok()
-        } else if is_unfiltered {
+        if is_unfiltered {
             !is_scene_setup(event) || event.id > last_scripted || pinned == Some(event.id)
         } else {
             filter.shows(event, simulation)
@@ -203,7 +186,7 @@ pub(super) struct FeedEvents<'a> {
 }
 
 impl<'a> FeedEvents<'a> {
-    fn of(simulation: &'a Simulation) -> Self {
+    pub(super) fn of(simulation: &'a Simulation) -> Self {
         let feed = simulation.feed();
         let mut events = Vec::with_capacity(feed.len());
         events.extend(feed.newest_first());
@@ -372,7 +355,7 @@ impl FeedRow {
         Self { place: None, events, ..Self::at(0) }
     }
 
-    fn at(position: usize) -> Self {
+    pub(super) fn at(position: usize) -> Self {
         Self {
             place: Some(position),
             events: 1,
@@ -422,6 +405,23 @@ impl FeedRow {
         self.alarm.is_none() && self.count == 1
     }
 
+    /// Whether the row may join one for another server. A row that can count repeats never does: `RowBuilder` holds its
+    /// index, and its count is for one server.
+    pub(super) fn can_merge(&self, feed: &FeedEvents<'_>) -> bool {
+        let first = self.step_events(feed).next();
+        self.is_plain_step() && first.is_some_and(|it| can_share_row(it) && fold_key(it).is_none())
+    }
+
+    /// Whether the first servers of two rows did the same.
+    pub(super) fn is_same_step(&self, other: &Self, feed: &FeedEvents<'_>) -> bool {
+        self.is_plain_step()
+            && self.place.is_some()
+            && self.events == other.events
+            && self.step_events(feed).zip(other.step_events(feed)).all(|(a, b)| {
+                is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b)
+            })
+    }
+
     /// Whether the row only says that a commit is held back, and `event`, in the same tick, commits the entry or holds it
     /// back again.
     fn is_superseded_by(&self, event: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
@@ -439,7 +439,7 @@ impl FeedRow {
     }
 
     /// Whether the next event of the feed belongs to the row's step.
-    fn can_absorb(&self, position: usize, feed: &FeedEvents<'_>) -> bool {
+    pub(super) fn can_absorb(&self, position: usize, feed: &FeedEvents<'_>) -> bool {
         if !self.is_plain_step() || self.newest + 1 != position {
             return false;
         }
@@ -518,8 +518,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
     let Some((last, earlier_rows)) = rows.split_last_mut() else { return };
     let Some(position) = last.place else { return };
     let Some(first_event) = last.step_events(feed).next() else { return };
-    // A row that can count repeats is never merged: `RowBuilder` holds its index, and its count is for one server.
-    if !last.is_plain_step() || !can_share_row(first_event) || fold_key(first_event).is_some() {
+    if !last.can_merge(feed) {
         return;
     }
     for row in earlier_rows.iter_mut().rev().take(FOLD_LINES_MAX) {
@@ -527,13 +526,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
         if row_tick != Some(first_event.tick) {
             return;
         }
-        let is_same = row.is_plain_step()
-            && row.place.is_some()
-            && row.events == last.events
-            && row.step_events(feed).zip(last.step_events(feed)).all(|(a, b)| {
-                is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b)
-            });
-        if is_same && !row.has_other_server(first_event.node, feed) {
+        if row.is_same_step(last, feed) && !row.has_other_server(first_event.node, feed) {
             // A series is drawn at its newest rejection, so do not merge across that.
             let mut between = feed.events[row.newest..position].iter();
             if !between.any(|event| is_rejection(event) && must_follow(last, event, feed)) {

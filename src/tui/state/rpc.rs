@@ -14,6 +14,8 @@ pub(crate) struct RpcReports {
     milestones: MilestoneKeys,
     /// The step whose message the current milestone shows.
     pub(crate) milestone_step: Cache<(Moment, EventId), RpcReport>,
+    /// The message in flight that the current milestone is about.
+    pub(crate) milestone_message: Option<MessageNumber>,
     /// The delivery that caused the event whose details are open.
     pub(crate) past_delivery: Cache<(BranchId, EventId), RpcReport>,
     /// The delivery that led to the open page of a play.

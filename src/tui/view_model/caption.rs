@@ -5,100 +5,76 @@ use super::step_words::{StepWords, events_of};
 use super::{View, words};
 use crate::raft::ids::NodeSet;
 use crate::raft::node::Event;
-use crate::raft::node::event::VoteDenial;
 use crate::raft::transport::MessageKind;
 use crate::session::milestones::{KeyEvent, Kind, Milestone};
 use crate::sim::cluster::{ClusterEvent, Fact};
+use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::sim::explain::wording::refusals_after_voting;
 use crate::sim::history::Remark;
 use crate::sim::play::pointing::without_pointing;
-use crate::tui::feed::digest::has_event;
-use crate::tui::feed::rows::{FeedRow, leaves_client, rows_of_events};
+use crate::tui::feed::round::{Passage, passages};
 
 /// The most sentences on servers that refuse because they have voted. Any more are summarised in one.
 const REFUSAL_ROWS_MAX: usize = 2;
 
-/// Events of different groups never share a sentence, and do not keep similar events from sharing one.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Group {
-    Main,
-    /// A step-down has a different reason than the rest of its step.
-    EndOfLeadership,
-    AlreadyVoted,
-}
-
-impl Group {
-    fn of(key_event: &KeyEvent) -> Self {
-        let event = &key_event.event;
-        match event.fact {
-            _ if key_event.is_alarm || event.off.is_some() => Self::Main,
-            _ if key_event.kind == Kind::StepDown || leaves_client(event) => Self::EndOfLeadership,
-            Fact::Node(Event::VoteDenied { why: VoteDenial::AlreadyVoted { .. }, .. }) => {
-                Self::AlreadyVoted
-            }
-            _ => Self::Main,
-        }
-    }
-}
-
 impl View<'_> {
-    /// The sentences for a milestone's events. The most important one comes first, with its reason.
+    /// The sentences for a milestone's events, in their order. The most important one is bold, and has its reason.
     pub(crate) fn caption(&self, milestone: &Milestone<'_>) -> Vec<SheetRow> {
-        let (rows, summary) = self.rows_and_summary(milestone);
+        let Some(main) = milestone.main_event() else { return Vec::new() };
+        let passages = passages(self.simulation, &milestone.events);
+        let has_main = |it: &Passage<'_>| it.events.iter().any(|event| std::ptr::eq(*event, main));
+        let is_alarm = |it: &Passage<'_>| it.row.as_ref().is_some_and(|row| row.alarm.is_some());
+        let bold =
+            passages.iter().position(is_alarm).or_else(|| passages.iter().position(has_main));
+        let (summarised, voters) = summarised_refusals(&passages);
         let mut caption = Vec::new();
-        for row in &rows {
-            let events = events_of(self, row);
-            let event = events[0];
-            let step_words = StepWords::for_caption(self, row, &events);
-            let mut sentence = words::capitalized(&step_words.what);
-            if caption.is_empty() {
-                if event.tick < self.cluster.now() {
-                    sentence.push_str(" (earlier)");
-                }
-                caption.push(SheetRow::Bold(sentence));
-                let reason =
-                    step_words.caption_reason().filter(|_| !self.follows_hidden_append(event));
-                caption.extend(reason.map(|it| SheetRow::Text(words::escaped(&it))));
-            } else if row.others.is_empty() && is_step_down_before_deletion(event, milestone) {
-                caption.push(SheetRow::Bright(format!("{sentence} before deleting")));
+        for (index, passage) in passages.iter().enumerate() {
+            let mut is_bold = Some(index) == bold;
+            let (sentence, reason) = if summarised.last() == Some(&index) {
+                is_bold = bold.is_some_and(|it| summarised.contains(&it));
+                (refusals_after_voting(voters), None)
+            } else if summarised.contains(&index) {
+                continue;
             } else {
-                caption.push(SheetRow::Bright(sentence));
+                self.words_of_passage(passage, is_bold.then_some(main))
+            };
+            let mut sentence = words::capitalized(&sentence);
+            if caption.is_empty() && main.event.tick < self.cluster.now() {
+                sentence.push_str(" (earlier)");
             }
-            caption.extend(self.remark_on_other_message(event, milestone).map(SheetRow::Text));
+            caption.push(if is_bold {
+                SheetRow::Bold(sentence)
+            } else {
+                SheetRow::Bright(sentence)
+            });
+            caption.extend(reason.map(|it| SheetRow::Text(words::escaped(&it))));
+            if passage.row.is_some() && !summarised.contains(&index) {
+                let remark = self.remark_on_other_message(&passage.events[0].event, milestone);
+                caption.extend(remark.map(SheetRow::Text));
+            }
         }
-        caption.extend(summary.map(if rows.is_empty() {
-            SheetRow::Bold
-        } else {
-            SheetRow::Bright
-        }));
         caption
     }
 
-    /// The caption's rows in order, and the sentence that stands for many refusals.
-    fn rows_and_summary(&self, milestone: &Milestone<'_>) -> (Vec<FeedRow>, Option<String>) {
-        let events_in =
-            |group: Group| milestone.events.iter().filter(move |it| Group::of(it) == group);
-        let [mut rows, endings, refusals] =
-            [Group::Main, Group::EndOfLeadership, Group::AlreadyVoted].map(|group| {
-                let ids: Vec<_> = events_in(group).map(|it| it.event.id).collect();
-                rows_of_events(self.simulation, &ids)
-            });
-        let voters: NodeSet =
-            events_in(Group::AlreadyVoted).filter_map(|it| it.event.node).collect();
-        let summary = (refusals.len() > REFUSAL_ROWS_MAX && voters.len() > 1)
-            .then(|| refusals_after_voting(voters));
-        rows.extend(endings);
-        if summary.is_none() {
-            rows.extend(refusals);
-        }
-        rows.sort_by_cached_key(|row| {
-            let events = milestone
-                .events
-                .iter()
-                .filter(|it| has_event(row, self.simulation.feed(), it.event.id));
-            (row.alarm.is_none(), events.map(|it| it.rank()).min())
-        });
-        (rows, summary)
+    /// A passage's sentence, and the line below it. `main` is set if the passage has the milestone's main event.
+    fn words_of_passage(
+        &self,
+        passage: &Passage<'_>,
+        main: Option<&KeyEvent>,
+    ) -> (String, Option<String>) {
+        let Some(row) = &passage.row else {
+            let words =
+                conclusion_words(passage.events[0], &passage.events).expect("it has no row");
+            return (
+                words.sentence,
+                words.explanation.filter(|_| main.is_some() || words.needs_explanation),
+            );
+        };
+        let events = events_of(self, row);
+        let step_words = StepWords::for_caption(self, row, &events).explaining(main);
+        let has_reason = main.is_some() && !self.follows_hidden_append(events[0]);
+        let reason = has_reason.then(|| step_words.caption_reason()).flatten();
+        (step_words.what, reason)
     }
 
     /// Whether a follower's append is not its first in this tick. Its reason would then name an entry, usually a no-op,
@@ -164,10 +140,31 @@ impl View<'_> {
     }
 }
 
-/// Whether the event is a step-down whose server goes on to delete entries. The caption leads with that deletion, but
-/// must not suggest that a leader deletes its own entries.
-fn is_step_down_before_deletion(event: &ClusterEvent, milestone: &Milestone<'_>) -> bool {
-    let mut later = milestone.events.iter().filter(|it| it.event.id > event.id);
-    matches!(event.fact, Fact::Node(Event::SteppedDown { .. }))
-        && later.any(|it| it.kind == Kind::Deletion && it.event.node == event.node)
+/// Words a conclusion, together with those among `events` that are like it. Returns `None` for any other key event.
+pub(crate) fn conclusion_words(
+    key_event: &KeyEvent,
+    events: &[&KeyEvent],
+) -> Option<ConclusionWords> {
+    let conflicts = events.iter().filter_map(|it| it.conflict());
+    let alike = conflicts.filter(|it| key_event.conflict().is_some_and(|own| own.is_like(it)));
+    Some(key_event.conclusion.as_ref()?.words(alike.map(|it| it.follower).collect()))
+}
+
+/// The refusals that one sentence replaces, at the place of the last, and their servers. A refusal is never moved behind
+/// something else that its server does.
+fn summarised_refusals(passages: &[Passage<'_>]) -> (Vec<usize>, NodeSet) {
+    let is_refusal = |it: &Passage<'_>| {
+        it.events.iter().all(|event| event.kind == Kind::AlreadyVoted && !event.is_alarm)
+    };
+    let can_move = |index: &usize| {
+        let mut later = passages[*index..].iter().filter(|it| it.row.is_some() && !is_refusal(it));
+        is_refusal(&passages[*index]) && !later.any(|it| it.shares_server_with(&passages[*index]))
+    };
+    let indexes: Vec<_> = (0..passages.len()).filter(can_move).collect();
+    let events = indexes.iter().flat_map(|index| &passages[*index].events);
+    let voters: NodeSet = events.filter_map(|it| it.event.node).collect();
+    (
+        if indexes.len() > REFUSAL_ROWS_MAX && voters.len() > 1 { indexes } else { Vec::new() },
+        voters,
+    )
 }

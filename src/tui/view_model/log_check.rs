@@ -42,6 +42,8 @@ struct LogCheck {
     is_in_senders_log: bool,
     /// The leader's `matchIndex` for this follower. `None` if the append's sender no longer leads.
     match_index: Option<Index>,
+    /// The leader's `nextIndex` for this follower.
+    next_index: Index,
     /// The append, or the reply to it.
     message: MessageNumber,
     /// Whether the follower has made the check.
@@ -134,6 +136,10 @@ impl LogCheck {
         match self.prev_entry {
             PrevEntry::LogStart if !self.is_done => {
                 ('?', vec![format!("{follower} has yet to check the start")])
+            }
+            _ if !self.is_done && self.match_index.is_some() && self.next_index != index.next() => {
+                let short = "sent before nextIndex moved";
+                ('?', vec![format!("{follower} has yet to check this, {short}"), short.to_owned()])
             }
             _ if !self.is_done => ('?', vec![format!("{follower} has yet to check this")]),
             PrevEntry::Missing => (differs, vec![format!("{follower} has no #{index}")]),
@@ -513,6 +519,7 @@ fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> 
     };
     Some(LogCheck {
         follower,
+        next_index: leader.next_index(follower),
         prev: append.prev,
         prev_entry: PrevEntry::in_log_of(node, append.prev),
         is_in_senders_log,
@@ -548,6 +555,7 @@ fn check_of_reply(
     };
     is_current.then_some(LogCheck {
         follower,
+        next_index: leader.next_index(follower),
         prev,
         prev_entry,
         is_in_senders_log: true,

@@ -27,20 +27,26 @@ impl<'a> View<'a> {
         simulation.milestones().here()
     }
 
+    /// The latest milestone, if it is in this tick.
+    pub(crate) fn milestone_of_tick(&self) -> Option<Milestone<'a>> {
+        let latest = self.simulation.milestones().latest()?;
+        (latest.events.last()?.event.tick == self.cluster.now()).then_some(latest)
+    }
+
     /// The event whose message the panes show: the last step of a repair, or a drop.
     pub(crate) fn pictured_event<'m>(&self, milestone: &Milestone<'m>) -> Option<&'m KeyEvent> {
         let events = || milestone.events.iter().copied();
         match self.follower_to_show(events()) {
             Some(follower) => events().rfind(|it| it.repaired_follower() == Some(follower)),
-            None => events().rfind(|it| matches!(it.event.fact, Fact::Lost { .. })),
+            None => events()
+                .rfind(|it| it.conclusion.is_none() && matches!(it.event.fact, Fact::Lost { .. })),
         }
     }
 
-    /// Of the followers that these events repair, the selected one, or else the one with the lowest number.
+    /// Of the followers that these events repair, the selected one, or else the one with the most important event.
     fn follower_to_show<'m>(&self, events: impl Iterator<Item = &'m KeyEvent>) -> Option<NodeId> {
-        events
-            .filter_map(KeyEvent::repaired_follower)
-            .min_by_key(|id| (!self.is_selected(*id), *id))
+        let followers = events.filter_map(|it| Some((it.repaired_follower()?, it.rank())));
+        followers.min_by_key(|&(id, rank)| (!self.is_selected(id), rank, id)).map(|(id, _)| id)
     }
 
     /// The presenter view's scene for a milestone, and for a repair its follower.
@@ -89,7 +95,7 @@ impl<'a> View<'a> {
 
 fn is_about_election(key_event: &KeyEvent) -> bool {
     use MessageKind::{PreVote, PreVoteReply, Vote, VoteReply};
-    matches!(key_event.kind, Kind::Election | Kind::Win)
+    matches!(key_event.kind, Kind::Election | Kind::AlreadyVoted | Kind::SplitVote | Kind::Win)
         || matches!(
             key_event.event.fact,
             Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. })

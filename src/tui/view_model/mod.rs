@@ -12,7 +12,7 @@
 //! - [`wording`] turns values and events into text.
 //! - The other files compute what several panes show.
 
-mod caption;
+pub(crate) mod caption;
 mod comparison;
 pub(crate) mod deletions;
 mod disclosure;

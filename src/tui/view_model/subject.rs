@@ -144,6 +144,11 @@ impl<'a> View<'a> {
         if let Some(lost) = self.listed_loss() {
             return Some(self.subject_of_loss(lost));
         }
+        if let Some(flight) =
+            self.ui.rpcs.milestone_message.and_then(|it| self.cluster.message_in_flight(it))
+        {
+            return Some(FrameSubject::Message(self.subject_in_flight(flight)));
+        }
         if let Some(report) = self.ui.rpcs.milestone_step.get() {
             return Some(FrameSubject::of_step(report));
         }

@@ -107,14 +107,13 @@ const SENTENCES: &[(&str, Judge)] = &[
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
             && !m.eventually_holds("heal; restart all; tick 30", |spec| leaders(spec).any(wins))
     }),
-    ("The vote is split: no server can win term N without sN", |m, n| {
-        m.is_lost_without(&n[1..], |s| s.term() == n[0])
+    ("The vote is split: as things stand, no candidate can win term N", |m, n| {
+        m.is_lost_without_absent_voters(|s| s.term() == n[0])
     }),
-    ("sN cannot get enough votes to win term N without sN", |m, n| {
-        let candidate_count = numbers(m.text.split(" cannot").next().expect("a subject")).len();
-        let (candidates, [term, absent @ ..]) = n.split_at(candidate_count) else { return false };
+    ("As things stand, sN cannot get enough votes to win term N", |m, n| {
+        let (term, candidates) = n.split_last().expect("a term");
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
-            && m.is_lost_without(absent, |s| candidates.contains(&s.id) && s.term() == *term)
+            && m.is_lost_without_absent_voters(|s| candidates.contains(&s.id) && s.term() == *term)
     }),
     (PRESET_CANDIDATE, |m, n| {
         m.s(n[0]).preset_candidacy == Some(m.s(n[0]).term()) && m.asks_again(n[0])
@@ -534,14 +533,13 @@ impl Moment<'_> {
             })
     }
 
-    /// Whether the `absent` servers are out of some candidate's reach, and no server wins while only they stay away.
-    fn is_lost_without(&self, absent: &[u64], wins: impl Fn(&Server) -> bool) -> bool {
-        let is_absent =
-            |id: &u64| self.up().any(|s| self.is_candidate(s.id) && !self.can_talk(s.id, *id));
-        let crashes: Vec<_> = absent.iter().map(|id| format!("crash s{id}")).collect();
-        let line = format!("heal; restart all; {}; tick 30", crashes.join("; "));
-        absent.iter().all(is_absent)
-            && !self.eventually_holds(&line, |spec| leaders(spec).any(&wins))
+    /// Whether some server is out of a candidate's reach, and no server wins while that stays so.
+    fn is_lost_without_absent_voters(&self, wins: impl Fn(&Server) -> bool) -> bool {
+        let is_absent = |id: &u64| {
+            self.up().any(|s| s.id != *id && self.is_candidate(s.id) && !self.can_talk(s.id, *id))
+        };
+        self.truth.spec.servers.keys().any(is_absent)
+            && !self.eventually_holds("tick 30", |spec| leaders(spec).any(&wins))
     }
 
     /// Whether a leader's log ends at `last`, with an entry from an earlier term that it has not committed.

@@ -160,7 +160,7 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
     TestWindow::of(5)
         .keys(keys)
         .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
-        .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
+        .sees("steps down as leader because s2 sent a higher term");
     let mut window = pipelined_after(5, "");
     window.keys(keys);
     window.sees("without an answer s1 rejects s3's append: it has no #4");
@@ -226,7 +226,7 @@ fn every_kind_of_refusal_has_its_reason_in_its_own_line() {
         ("isolate s5; submit x=2; settle; heal; elect s5; flush", "s5's log is shorter"),
         ("isolate s1; elect s2; settle; heal; heartbeat s1; flush", "append: term 1 is stale"),
         ("submit s2 x=5", "s2 refuses x=5: it is not the leader"),
-        ("crash s1; submit x=5", "x=5 is refused: there is no leader"),
+        ("crash s1; submit x=5", "no server takes x=5: there is no leader"),
     ] {
         let mut window = with_committed_write().sized(80, 60);
         window.line(line).line("crash s4").sees(refusal);

@@ -14,10 +14,10 @@ fn the_first_screen_the_bottom_line_and_the_help_offer_the_key() {
 #[test]
 fn no_time_passes_if_nothing_will_happen() {
     let mut window = after(3, "elect s2; tick 9");
-    window.keys("n").sees("no milestone in the next 500 ticks");
+    window.keys("n").sees("Nothing more happens by itself");
     assert_eq!(window.view().now().0, 9);
     window.keys("N n").sees("no later milestone");
-    assert_eq!(window.view().now().0, 2);
+    assert_eq!(window.view().now().0, 5);
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn a_search_keeps_the_keys_until_another_one_is_pressed() {
     let mut window = after(3, "elect s2; tick 9");
     window.keys("/ vote Enter n N N");
     assert_eq!(window.view().now().0, 9);
-    assert_eq!(window.keys("F N").view().now().0, 2);
+    assert_eq!(window.keys("F N").view().now().0, 5);
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_play_without_pages_is_told_by_its_milestones() {
     let mut window = TestWindow::playing("cluster 3; elect s3; settle; crash s1");
     let told = captions(window.keys("V"), "PgDn");
     assert!(
-        told.len() == 4 && told[0].starts_with("s3 starts") && told[3].starts_with("s1 crashes"),
+        told.len() == 5 && told[0].starts_with("s3 starts") && told[4].starts_with("s1 crashes"),
         "{told:#?}"
     );
 }
@@ -68,7 +68,7 @@ fn a_replay_stays_at_its_last_page_and_can_be_carried_on() {
     assert_eq!(window.sees("the end of the saved run").view().now().0, 9);
     assert_eq!(captions(window.keys("c bus=late Enter"), "n").len(), 3);
     let count = captions(&mut window, "N").len();
-    assert_eq!(count, 6);
+    assert_eq!(count, 7);
 }
 
 #[test]
@@ -100,11 +100,16 @@ fn a_jump_across_forgotten_events_says_so() {
 }
 
 #[test]
-fn saving_in_the_past_says_that_the_rest_is_left_out() {
-    for name in ["talk.play", "talk.html"] {
-        let mut window = TestWindow::of(3);
-        window.keys("n n n").app.saved(name, Ok(()));
-        window.misses("only up to").keys("N").app.saved(name, Ok(()));
-        window.sees("only up to this moment");
-    }
+fn after_a_mark_n_steps_through_the_experiment_and_y_returns() {
+    let recorded = after(3, "elect s2; tick 9; submit tea=mint; tick 9");
+    let mut window = replay_of(&recorded);
+    let mark = window.keys("n n n n m").view().trace_hash();
+    let told = captions(window.line("crash s2"), "n");
+    assert!(told.iter().any(|it| it.contains("becomes leader of term 2")), "{told:#?}");
+    assert_eq!(window.keys("Y").view().trace_hash(), mark);
+    assert!(caption(window.keys("n")).contains("tea=mint"));
+
+    let mut window = replay_of(&recorded);
+    window.keys("n n n n").line("crash s2").keys("n").sees("back in the saved run");
+    assert_eq!(window.view().trace_hash(), mark);
 }

@@ -1,16 +1,22 @@
 //! `n` and `N` go from milestone to milestone, and a replay stops where they do.
 
+mod agreement;
 mod keys;
+mod order;
 mod projector;
 mod random;
+mod rest;
 mod stories;
 
 use crate::support::window::TestWindow;
+use crate::tui::subject::random::pick;
 use granary::play::parse_play;
+use granary::rng::SeededRng;
 use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{At, Simulation};
 use granary::tui::sheets::screen_reader_text;
+use ratatui::style::Modifier;
 
 /// s3 has just won. s1 and s2 have a write that it lacks, and the network is whole again.
 const BEFORE_REPAIR: &str = "elect s1; tick 6; split 12|345; submit s1 exam=monday; tick 2; elect s4; tick 4; \
@@ -48,4 +54,50 @@ fn replay_of(window: &TestWindow) -> TestWindow {
     simulation.open_at(At::StartWithStory);
     simulation.finish_opening().expect("it holds");
     TestWindow::at(simulation)
+}
+
+/// The sentence of the caption that the frame shows in bold, if any.
+fn bold_sentence(window: &mut TestWindow) -> Option<String> {
+    /// Even the narrowest text has this much of a sentence in its first line.
+    const PREFIX_CHARS: usize = 18;
+    let caption = caption(window);
+    let frame = window.frame();
+    let mut bold_text = String::new();
+    // The headline is bold too.
+    for cell in &frame.content[frame.area.width.into()..] {
+        bold_text.push_str(if cell.modifier.contains(Modifier::BOLD) {
+            cell.symbol()
+        } else {
+            " "
+        });
+    }
+    let words = bold_text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let sentences = || caption.split(" / ");
+    let has_start = |it: &&str| words.contains(&it.chars().take(PREFIX_CHARS).collect::<String>());
+    let whole = sentences().filter(|it| words.contains(it)).max_by_key(|it| it.len());
+    whole.or_else(|| sentences().find(has_start)).map(str::to_owned)
+}
+
+/// A window with three to nine servers, and with some of these settings.
+fn random_window(seed: u64, settings: &[&str], rng: &mut SeededRng) -> TestWindow {
+    let mut header = vec![format!("cluster {}; seed {seed}", 3 + seed % 7)];
+    header.extend(settings.iter().filter(|_| rng.percent(35)).map(|it| format!("set {it}")));
+    TestWindow::at(Simulation::new(parse_play(&header.join("\n")).expect("it is a header").setup))
+}
+
+/// Runs one of these statements, for a random server and the newest message, and returns it.
+fn act_at_random(window: &mut TestWindow, actions: &[&str], rng: &mut SeededRng) -> String {
+    let message = window.view().messages_in_flight().last().map_or(1, |it| it.number.0);
+    let mut action = (*pick(rng, actions)).replace("MESSAGE", &format!("m{message}"));
+    for name in ["SERVER", "OTHER"] {
+        if action.contains(name) {
+            let server = rng.range(1..=window.view().node_count() as u64);
+            action = action.replace(name, &format!("s{server}"));
+        }
+    }
+    // Two random servers may be the same, which some statements refuse.
+    if window.app.simulation.queue_line(&action).is_ok() {
+        window.app.simulation.run_until_idle();
+    }
+    action
 }

@@ -7,11 +7,14 @@ use crate::support::window::scenarios::after;
 fn a_split_vote_lists_the_votes_and_summarises_the_refusals() {
     let mut window = after(5, "elect s1 s3 s5; drop s1->s4");
     let votes = caption(window.keys("n"));
-    let ending = "s4 votes for s3 in term 1 / s1, s2, s3, s4 and s5 refuse other candidates: they have already voted";
+    let ending = "s1, s2, s3, s4 and s5 refuse other candidates: they have already voted";
     assert!(votes.starts_with("s2 votes for s1") && votes.ends_with(ending), "{votes}");
+    assert!(votes.contains("s4 votes for s3 in term 1"), "{votes}");
+    let tie = caption(window.keys("n"));
+    assert!(tie.contains("s1 and s3 have 2 of 5 votes each; s5 has 1 of 5 votes"), "{tie}");
     let retry = caption(window.keys("n"));
     assert!(retry.contains("from s1 to s4 was lost, but another has arrived"), "{retry}");
-    assert!(caption(window.keys("N N N")).contains("made to run out early"));
+    assert!(caption(window.keys("N N N N")).contains("made to run out early"));
 }
 
 #[test]
@@ -33,10 +36,7 @@ fn a_step_down_has_its_own_reason() {
 fn no_leader_seems_to_delete_its_own_entries() {
     let line = "elect s1; settle; isolate s1; submit s1 owl=asleep; elect s2; settle; heal s1; cut s1->s2; cut s1->s3";
     let told = captions(&mut after(3, line), "n");
-    assert!(
-        told[0].starts_with("s1 deletes") && told[0].contains("as leader before deleting"),
-        "{told:#?}"
-    );
+    assert!(told[1].starts_with("s1 steps down as leader / s1 deletes"), "{told:#?}");
 }
 
 #[test]

@@ -1,14 +1,12 @@
 //! In random runs, live `n`, `N` and the replay stop at the same steps, with the same captions.
 
-use super::{caption, replay_of};
+use super::{act_at_random, caption, random_window, replay_of};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::tui::subject::random::pick;
 use granary::cluster::event::{EventId, Fact, Loss};
 use granary::node::Event;
-use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
-use granary::session::Simulation;
 use std::collections::{BTreeMap, BTreeSet};
 
 const SETTINGS: [&str; 10] = [
@@ -53,23 +51,14 @@ fn stop(window: &mut TestWindow) -> Stop {
 /// Gives a demonstration with `n` and random actions, and returns all that it showed.
 fn demonstrate(seed: u64) -> (TestWindow, Vec<Stop>) {
     let mut rng = SeededRng::new(seed, Purpose::Faults, 0, 0);
-    let servers = 3 + seed % 7;
-    let mut header = vec![format!("cluster {servers}; seed {seed}")];
-    header.extend(SETTINGS.iter().filter(|_| rng.percent(35)).map(|it| format!("set {it}")));
-    let setup = parse_play(&header.join("\n")).expect("it is a header").setup;
-    let mut window = TestWindow::at(Simulation::new(setup));
+    let mut window = random_window(seed, &SETTINGS, &mut rng);
     let mut stops = vec![stop(window.keys("V n"))];
     for _ in 0..100 {
         let before = window.view().last_event();
         if rng.percent(65) {
             window.keys("n");
         } else {
-            let message = window.view().messages_in_flight().last().map_or(1, |it| it.number.0);
-            let action = pick(&mut rng, &ACTIONS)
-                .replace("SERVER", &format!("s{}", rng.range(1..=servers)))
-                .replace("MESSAGE", &format!("m{message}"));
-            window.app.simulation.queue_line(&action).expect("it is a statement");
-            window.app.simulation.run_until_idle();
+            let action = act_at_random(&mut window, &ACTIONS, &mut rng);
             if window.view().last_event() > before {
                 // An action on a message is shown as an RPC. This shows its caption.
                 let after = window.view().last_event();

@@ -34,6 +34,7 @@ fn a_saved_run_narrates_what_happened_and_why() {
         "s1 starts an election for term 1",
         "s2, s3, s4 and s5 vote for s1",
         "becomes leader of term 1",
+        "All five servers have committed s1's no-op",
         "s1 is asked to set x=5",
         "s2, s3, s4 and s5 append #2",
         "s1 commits #2",
@@ -42,6 +43,7 @@ fn a_saved_run_narrates_what_happened_and_why() {
         "s3 starts an election for term 2",
         "s2, s4 and s5 vote for s3",
         "becomes leader of term 2",
+        "s2, s3, s4 and s5 have committed s3's no-op",
         "s1 starts from its disk",
         "The network is split",
     ];

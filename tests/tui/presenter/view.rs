@@ -50,7 +50,13 @@ fn the_presenter_view_suggests_a_larger_font_once_and_hides_the_keys() {
     let mut window = after(5, "elect s1; settle");
     window.keys("V").sees("Enlarge the terminal's font until this line fills the window.");
     window.keys("space space").sees("★ s1 leads term 1").misses("crash").misses("newest last");
-    window.sees("because").keys("V").sees("x crash").keys("V").misses("Enlarge").misses("x crash");
+    window
+        .sees("have committed")
+        .keys("V")
+        .sees("x crash")
+        .keys("V")
+        .misses("Enlarge")
+        .misses("x crash");
     window.keys(": tick").sees(":tick").keys("Enter").misses("x crash");
     window.keys("Enter").sees("Figure 2").keys("Esc Esc Esc").misses("x crash");
     window.size = (70, 14);

@@ -363,7 +363,7 @@ fn an_action_makes_why_follow_the_newest_events_again() {
         for key in ["s", "e", "space", "b", "x"] {
             window.keys("/ becomes Enter").sees("F follow: ").keys(key).misses("F follow: ");
         }
-        window.keys("F / becomes Enter c x=7 Enter").misses("F follow: ").sees("asked to set x=7");
+        window.keys("F / becomes Enter c x=7 Enter").misses("F follow: ").sees("asks to set x=7");
         window.keys("/ becomes Enter Enter Esc").sees("F follow: ").line("why x=7").keys("Esc");
         window.sees("F follow: ");
     }

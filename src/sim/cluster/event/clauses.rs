@@ -129,7 +129,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
                 | Refusal::NoVote(_)
                 | Refusal::Members(_) => format!("refuses {id}"),
                 Refusal::Down => format!("does not get {id}"),
-                Refusal::NoLeader => format!("{id} is refused"),
+                Refusal::NoLeader => format!("no server takes {id}"),
             };
             sentence(main_clause, refusal_reason(*refusal))
         }
@@ -231,30 +231,19 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
 
 pub(super) fn crashed(kind: CrashKind, by_cause: impl FnOnce() -> String) -> Sentence {
     match kind {
-        CrashKind::Plain => sentence("crashes", by_cause()),
+        CrashKind::Plain | CrashKind::Torn { kept: 0 } => sentence("crashes", by_cause()),
         CrashKind::AtSync => sentence(
             "crashes between a write and its sync",
-            "it loses its memory and its last write, and keeps what was synced",
+            "it was set to crash there; it loses its memory and its last write, and keeps what was synced",
         ),
         CrashKind::AtSend => sentence(
             "crashes right before a message leaves",
-            "it loses its memory and the message, and keeps what was synced",
+            "it was set to crash there; it loses its memory and the message, and keeps what was synced",
         ),
-        CrashKind::Torn { kept: 0 } => {
-            sentence("crashes", "none of its unsynced bytes reached the disk")
+        CrashKind::Torn { .. } | CrashKind::TornZero => {
+            sentence("crashes in the middle of a write", by_cause())
         }
-        CrashKind::Torn { kept } => sentence(
-            "crashes in the middle of a write",
-            format!("only {} reached the disk", count(kept, "unsynced byte", "unsynced bytes")),
-        ),
-        CrashKind::TornZero => sentence(
-            "crashes in the middle of a write",
-            "its last write reached the disk, but some of the sectors hold zeros",
-        ),
-        CrashKind::Wiped => sentence(
-            "loses its disk",
-            "its term, vote and log are lost, and Raft is not built to survive that",
-        ),
+        CrashKind::Wiped => sentence("loses its disk", by_cause()),
         CrashKind::DiskFailed => {
             sentence("stops", "its disk failed, and a server that cannot save must not reply")
         }

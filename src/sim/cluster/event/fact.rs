@@ -13,7 +13,7 @@ use super::{
 };
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::{HardState, LogPosition};
-use crate::raft::node::event::words::{Sentence, Wording, count, log_end, nodes, sentence};
+use crate::raft::node::event::words::{Sentence, Wording, count, nodes, sentence};
 use crate::raft::node::{Event, RuleName, SaveNumber};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use serde::Serialize;
@@ -339,9 +339,9 @@ impl Fact {
             }
             Self::Asked { request: id, what: ref request } => {
                 // Without a node, the request was for the leader, and there was none.
-                let subject = if node.is_some() { "" } else { "the leader " };
+                let asks = if node.is_some() { "is asked" } else { "a client asks" };
                 sentence(
-                    format!("{subject}is asked to {}", clauses::asked_to(request)),
+                    format!("{asks} to {}", clauses::asked_to(request)),
                     "a client sent this request",
                 )
                 .and(&format!("({id})"))
@@ -350,14 +350,8 @@ impl Fact {
                 clauses::answered(&request.to_string(), outcome)
             }
             Self::Crashed { how } | Self::Torn { how } => clauses::crashed(how, by_cause),
-            Self::Restarted { hard_state: HardState { term, vote }, last } => {
-                let vote = vote.map_or("no vote".to_owned(), |to| format!("its vote for {to}"));
-                sentence(
-                    "starts from its disk",
-                    format!("its disk has that term and {vote}; {}", log_end(last)),
-                )
-                .and(&format!("in term {term}"))
-            }
+            Self::Restarted { hard_state, .. } => sentence("starts from its disk", by_cause())
+                .and(&format!("in term {}", hard_state.term)),
             Self::TailCut { at, bytes } => sentence(
                 format!(
                     "cuts {} off its log file, from byte {at} on",

@@ -1,6 +1,8 @@
 //! The reasons that consist of an event's cause and its consequence. A caller can leave out a cause that is obvious.
 
 use super::{CrashKind, Damage, Fact};
+use crate::raft::log::HardState;
+use crate::raft::node::event::words::{count, log_end};
 use std::borrow::Cow;
 
 /// How the reason for an event is put together.
@@ -48,8 +50,31 @@ impl Fact {
                 format!("the rule says: {}", rule.row().sentence.trim_end_matches('.')).into()
             }
             Self::Delayed { .. } => "it keeps its place in the order of sending".into(),
-            Self::Crashed { how: CrashKind::Plain } | Self::Torn { how: CrashKind::Plain } => {
-                "it loses its memory and keeps what was synced".into()
+            Self::Crashed { how } | Self::Torn { how } => match how {
+                CrashKind::Plain => "it loses its memory and keeps what was synced".into(),
+                CrashKind::Torn { kept: 0 } => "none of its unsynced bytes reached the disk".into(),
+                CrashKind::Torn { kept } => format!(
+                    "only {} reached the disk",
+                    count(kept, "unsynced byte", "unsynced bytes")
+                )
+                .into(),
+                CrashKind::TornZero => {
+                    "its last write reached the disk, but some of the sectors hold zeros".into()
+                }
+                CrashKind::Wiped => {
+                    "its term, vote and log are lost, and Raft is not built to survive that".into()
+                }
+                CrashKind::AtSync | CrashKind::AtSend | CrashKind::DiskFailed => {
+                    return ReasonForm::Own;
+                }
+            },
+            Self::Restarted { hard_state: HardState { term, vote }, last } => {
+                let vote = vote.map_or("no vote".to_owned(), |to| format!("its vote for {to}"));
+                format!(
+                    "it remembers only what its disk has: term {term} and {vote}; {}",
+                    log_end(last)
+                )
+                .into()
             }
             Self::Rotted { damage: Damage::Bit, .. } => "one bit of it is flipped".into(),
             Self::Rotted { damage: Damage::Zeros, .. } => "a sector of it holds zeros".into(),

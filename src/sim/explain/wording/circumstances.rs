@@ -62,6 +62,11 @@ pub(crate) trait Circumstances {
     fn is_uncommitted(&self, _: LogPosition) -> bool {
         false
     }
+
+    /// Whether the run is known to have violated no invariant so far.
+    fn is_safe(&self) -> bool {
+        false
+    }
 }
 
 /// Nothing is known but the event.

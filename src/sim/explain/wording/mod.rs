@@ -5,6 +5,7 @@
 //! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
 
 mod circumstances;
+pub(crate) mod conclusions;
 pub(crate) mod disk_write;
 pub(crate) mod names;
 pub(crate) mod processes;
@@ -16,7 +17,7 @@ use crate::raft::ids::NodeSet;
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
-use crate::raft::node::event::{CampaignCause, CommitHold};
+use crate::raft::node::event::{CampaignCause, CommitHold, VoteDenial};
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
@@ -212,6 +213,13 @@ fn detail(event: &ClusterEvent, run: &dyn Circumstances) -> Option<String> {
             2..=VOTERS_NAMED_MAX => format!("with the votes of {}", join_with("and", votes.iter())),
             count => format!("with {count} of {members} votes"),
         }),
+        // The refusal would seem to be about the election that the candidate has begun since.
+        Fact::Node(Event::VoteDenied { to, term, why })
+            if !matches!(why, VoteDenial::StaleTerm { .. }) =>
+        {
+            let candidates_term = run.term_at(&ClusterEvent { node: Some(to), ..event.clone() })?;
+            (candidates_term > term).then(|| format!("in term {term}"))
+        }
         // A second vote in one term would look like a mistake.
         Fact::Node(Event::VoteGranted { to, .. }) if Some(to) != event.node => {
             let is_repeated = had_voted_for(to, event, run)?

@@ -1,26 +1,177 @@
-//! The entries that an event really removed. With a rule off, `Event::Truncated` also lists entries that are put back,
-//! and the events for a crash or a snapshot list none.
+//! Words the entries that an event really removed. With a rule off, `Event::Truncated` also lists entries that are put
+//! back, and the events for a crash or a snapshot list none.
 
 use super::Circumstances;
 use super::names::name_commands;
-use crate::raft::ids::Index;
-use crate::raft::log::Entry;
-use crate::raft::node::event::words::Wording;
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::log::{Entry, RaftLog};
+use crate::raft::node::event::words::{Wording, entries};
 use crate::raft::node::{Event, RuleName};
+use crate::raft::text::join_with;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::explain::conflict::partition_point;
 
 /// The most removed entries that a sentence lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;
+/// The most commands that a short sentence names, and the most characters that they take with their indexes.
+const BRIEF_NAMES_MAX: usize = 4;
+const BRIEF_CHARS_MAX: usize = 40;
+
+/// Entries that one server deleted or lost at one moment.
+#[derive(Clone, Copy)]
+pub(crate) struct Deletion<'a> {
+    pub(crate) server: NodeId,
+    pub(crate) first: Entry<'a>,
+    pub(crate) last: Index,
+    pub(crate) removal: &'a Removal,
+    run: &'a dyn Circumstances,
+}
+
+impl<'a> Deletion<'a> {
+    /// The entries that an event removed from a log, other than by compaction.
+    pub(crate) fn by_event(run: &'a dyn Circumstances, event: &ClusterEvent) -> Option<Self> {
+        Self::new(run, event.node?, removal_by(event, run)?)
+    }
+
+    /// Returns `None` if a snapshot covers all of the removed entries, because that is only compaction.
+    pub(crate) fn new(
+        run: &'a dyn Circumstances,
+        server: NodeId,
+        removal: &'a Removal,
+    ) -> Option<Self> {
+        let first = first_gone(removal, run)?;
+        Some(Self { server, first, last: removal.entries.last_index(), removal, run })
+    }
+
+    pub(crate) fn entry(&self, index: Index) -> Option<Entry<'a>> {
+        if index < self.first.index { None } else { self.removal.entries.entry(index) }
+    }
+
+    /// Like [`Self::entry`], but includes the committed entries that the leader's snapshot replaced at the same time.
+    pub(crate) fn former_entry(&self, index: Index) -> Option<Entry<'a>> {
+        self.removal.entries.entry(index)
+    }
+
+    pub(crate) fn is_single(&self) -> bool {
+        self.first.index == self.last
+    }
+
+    pub(crate) fn is_loss(&self) -> bool {
+        self.removal.is_loss()
+    }
+
+    /// `deleted` or `lost`.
+    pub(crate) fn verb(&self) -> &'static str {
+        if self.is_loss() { "lost" } else { "deleted" }
+    }
+
+    /// `#2` or `#2-4`.
+    pub(crate) fn range(&self) -> String {
+        entries(self.first.index, self.last)
+    }
+
+    /// Names up to `names_max` of the entries: `x=1, y=2 and 5 more`. Returns `None` if no client wrote any of them.
+    pub(crate) fn commands(&self, names_max: usize) -> Option<String> {
+        name_commands(
+            self.run.cluster()?.setup(),
+            &self.removal.entries,
+            self.first.index,
+            names_max,
+        )
+    }
+
+    /// `x=1 and y=2 (#2-3)`, or just the indexes.
+    pub(crate) fn described(&self) -> String {
+        describe_suffix(self.run, &self.removal.entries, self.first.index)
+    }
+
+    /// `x=5 (#2, term 1)`, `#2 (term 1)` or `#2-9`.
+    pub(crate) fn named_with_term(&self, wording: Wording) -> String {
+        let commands = self.commands(COMMANDS_NAMED_MAX);
+        let has_one_term = self.first.term == self.removal.entries.last().term;
+        let term =
+            (has_one_term && (commands.is_some() || self.is_single())).then_some(self.first.term);
+        name_entries(commands, &wording.entries(self.first.index, self.last), term)
+    }
+
+    /// Says that `servers` removed these entries, and that some of them lost their snapshots too.
+    pub(crate) fn report(&self, servers: NodeSet, without_snapshot: NodeSet) -> Vec<String> {
+        let names = |servers: NodeSet| join_with("and", servers.iter());
+        let mut sentences =
+            vec![format!("{} {} {}.", names(servers), self.verb(), self.described())];
+        if !without_snapshot.is_empty() {
+            sentences.push(format!(
+                "{} also lost a snapshot of all earlier entries.",
+                names(without_snapshot)
+            ));
+        }
+        sentences
+    }
+
+    /// Whether none of the entries has been committed so far. Entries commit in order, so checking the first is enough.
+    pub(crate) fn was_never_committed(&self) -> bool {
+        self.run.is_safe() && self.run.is_uncommitted(self.first.position())
+    }
+
+    /// Why the entries are gone, as a clause.
+    pub(crate) fn reason(&self) -> String {
+        self.reasons().join(", and ")
+    }
+
+    /// The parts of the reason, most important first.
+    pub(crate) fn reasons(&self) -> Vec<String> {
+        let (subject, object) =
+            if self.is_single() { ("it was", "it") } else { ("they were", "them") };
+        let cause = match self.removal.cause {
+            RemovalCause::Unsynced => {
+                return vec![format!("{subject} not on disk yet at the crash")];
+            }
+            RemovalCause::DiskFault => return vec![format!("the disk did not keep {object}")],
+            RemovalCause::RuleOff => return vec!["a rule of Raft was switched off".to_owned()],
+            RemovalCause::Snapshot(_) => "the leader's snapshot replaced the log".to_owned(),
+            RemovalCause::Conflict => format!("the leader's #{} was different", self.first.index),
+        };
+        match self.removal.cause {
+            _ if !self.was_never_committed() => vec![cause],
+            // Name the snapshot first, or the user would assume the usual cause: a conflict with an append.
+            RemovalCause::Snapshot(_) => {
+                vec![cause, format!("the old {}", self.never_committed_clause())]
+            }
+            _ => vec![format!("{subject} never committed"), cause],
+        }
+    }
+
+    /// `#2-3 were never committed`.
+    pub(crate) fn never_committed_clause(&self) -> String {
+        format!(
+            "{} {} never committed",
+            self.range(),
+            if self.is_single() { "was" } else { "were" }
+        )
+    }
+}
+
+/// Describes the entries of a log from `first` on, briefly enough for a sentence: `x=1 and y=2 (#2-3)`, or just the indexes.
+pub(crate) fn describe_suffix(run: &dyn Circumstances, log: &RaftLog, first: Index) -> String {
+    let range = entries(first, log.last_index());
+    let commands = |max| name_commands(run.cluster()?.setup(), log, first, max);
+    let mut names =
+        (1..=BRIEF_NAMES_MAX).rev().map(|max| name_entries(commands(max), &range, None));
+    names.find(|name| name.chars().count() <= BRIEF_CHARS_MAX).unwrap_or(range)
+}
+
+fn name_entries(commands: Option<String>, range: &str, term: Option<Term>) -> String {
+    match (commands, term) {
+        (Some(commands), Some(term)) => format!("{commands} ({range}, term {term})"),
+        (Some(commands), None) => format!("{commands} ({range})"),
+        (None, Some(term)) => format!("{range} (term {term})"),
+        (None, None) => range.to_owned(),
+    }
+}
 
 fn removal_by<'a>(event: &ClusterEvent, run: &'a dyn Circumstances) -> Option<&'a Removal> {
     run.cluster()?.node(event.node?)?.removals()?.by_event(event.id)
-}
-
-/// Whether an event removed entries from a log, other than by compaction.
-pub(crate) fn has_removed_entries(event: &ClusterEvent, run: &dyn Circumstances) -> bool {
-    removal_by(event, run).is_some_and(|removal| first_gone(removal, run).is_some())
 }
 
 /// The first and the last index that an `Event::Truncated` deleted. Returns `None` for any other event.
@@ -38,7 +189,7 @@ pub(crate) fn truncated_range(
 }
 
 /// The first entry that is gone for good. Returns `None` if a snapshot covers them all, which is only compaction.
-pub(crate) fn first_gone<'a>(removal: &'a Removal, run: &dyn Circumstances) -> Option<Entry<'a>> {
+fn first_gone<'a>(removal: &'a Removal, run: &dyn Circumstances) -> Option<Entry<'a>> {
     let log = &removal.entries;
     let RemovalCause::Snapshot(covered) = removal.cause else { return log.iter().next() };
     // The committed entries are a prefix of the log, so a binary search finds their end.
@@ -54,21 +205,10 @@ pub(super) fn phrase(
     run: &dyn Circumstances,
     wording: Wording,
 ) -> Option<String> {
-    let Some(removal) = removal_by(event, run) else {
+    let Some(deletion) = Deletion::by_event(run, event) else {
         let (first, last) = truncated_range(event, run)?;
         return Some(format!("delete{} {}", wording.s, wording.entries(first, last)));
     };
-    let first = first_gone(removal, run)?;
-    let last = removal.entries.last();
-    let range = wording.entries(first.index, last.index);
-    let setup = run.cluster()?.setup();
-    let term = first.term;
-    let entries = match name_commands(setup, &removal.entries, first.index, COMMANDS_NAMED_MAX) {
-        Some(commands) if term == last.term => format!("{commands} ({range}, term {term})"),
-        Some(commands) => format!("{commands} ({range})"),
-        None if first.index == last.index => format!("{range} (term {term})"),
-        None => range,
-    };
-    let verb = if removal.is_loss() { "lose" } else { "delete" };
-    Some(format!("{verb}{} {entries}", wording.s))
+    let verb = if deletion.is_loss() { "lose" } else { "delete" };
+    Some(format!("{verb}{} {}", wording.s, deletion.named_with_term(wording)))
 }

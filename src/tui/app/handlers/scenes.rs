@@ -39,8 +39,13 @@ impl App {
             } else if let Some(follower) = view.follower_repaired_by_subject().filter(|_| has_moved)
             {
                 scene.show_repair_of(follower);
-            } else if has_moved && view.subject().is_none() && is_over(scene.automatic, &view) {
-                scene.automatic = Scene::Overview;
+            } else if has_moved && view.subject().is_none() {
+                // The caption is that of the latest milestone, so a repair has to show one of its servers.
+                let follower = view.milestone_of_tick().and_then(|it| view.scene_of(&it).1);
+                scene.follower = follower.or(scene.follower);
+                if is_over(scene.automatic, &view) {
+                    scene.automatic = Scene::Overview;
+                }
             }
         }
         let selected = view.selected().id();

@@ -124,7 +124,9 @@ impl App {
 
         let view = self.view();
         let pictured = view.current_milestone().and_then(|it| view.pictured_event(&it));
-        let pictured = pictured.map(|it| (here, it.event.id));
+        let message = pictured.and_then(|it| it.conflict()).map(|it| it.message);
+        let pictured = pictured.filter(|_| message.is_none()).map(|it| (here, it.event.id));
+        self.ui.rpcs.milestone_message = message;
         self.ui.rpcs.milestone_step.refresh(pictured, |(_, id)| {
             let step = history.step_of(id).ok().filter(|step| is_current(step, history.view()))?;
             describe_step(simulation, &step, may_predict)

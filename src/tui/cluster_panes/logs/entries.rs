@@ -7,9 +7,9 @@ use super::snapshot_box::SnapshotBox;
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::toolkit::pen::{Pen, columns, digits};
 use crate::tui::view_model::View;
-use crate::tui::view_model::deletions::Deletion;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -173,7 +173,13 @@ fn draw_compared_term(
         let symbol = if is_compacted { theme.signs.snapshot } else { theme.signs.free };
         pen.right(&symbol.to_string(), shape.term_width, style);
     }
-    if theme.has_fills() {
+    if theme.has_fills()
+        && node.is_up()
+        && (Index::FIRST..=node.log().base().index).contains(&index)
+    {
+        // The highlight has replaced the end of the snapshot, whose entries are all committed.
+        pen.symbol(theme.committed_sign(), style);
+    } else if theme.has_fills() {
         pen.clear_style_ahead(1).paint(1, style);
     } else {
         pen.symbol(close, style);

@@ -10,8 +10,8 @@ use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
+use crate::sim::explain::wording::removed::describe_suffix;
 use crate::tui::view_model::View;
-use crate::tui::view_model::deletions::describe_suffix;
 use crate::tui::view_model::words::{
     as_noun, count, entries, payload_in_brief, sentence, vote_nouns,
 };
@@ -70,15 +70,19 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
         Situation::Restarted(node) => describe_restarted(node),
         Situation::SplitVote { term, absent, needs_timeout } => one_or_two_sentences(
             needs_timeout,
-            format!("The vote is split: no server can win term {term}{}.", without_clause(absent)),
+            if absent.is_empty() {
+                format!("The vote is split: no server can win term {term}.")
+            } else {
+                format!("The vote is split: as things stand, no candidate can win term {term}.")
+            },
             NEEDS_TIMEOUT,
         ),
         Situation::Defeat { candidates, term, absent, needs_timeout } => one_or_two_sentences(
             needs_timeout,
             format!(
-                "{} cannot get enough votes to win term {term}{}.",
-                joined(candidates),
-                without_clause(absent)
+                "{}{} cannot get enough votes to win term {term}.",
+                if absent.is_empty() { "" } else { "As things stand, " },
+                joined(candidates)
             ),
             NEEDS_TIMEOUT,
         ),
@@ -195,11 +199,6 @@ fn describe_copied(reached: Tally, entry: Entry<'_>, holders: NodeSet) -> Vec<St
     let write = as_noun(payload_in_brief(entry.payload));
     let others = count(holders.len() as u64 - 1, "other server", "other servers");
     vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
-}
-
-/// ` without s4 and s5`, or nothing.
-fn without_clause(absent: NodeSet) -> String {
-    if absent.is_empty() { String::new() } else { format!(" without {}", joined(absent)) }
 }
 
 fn describe_old_entries(view: &View<'_>, leader: NodeView<'_>) -> Vec<String> {

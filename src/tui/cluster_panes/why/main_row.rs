@@ -1,23 +1,27 @@
-//! Picks the row whose reason the Why pane shows: the most important event of the frame's subject, or else of the
-//! user's last step. It may not be the newest.
+//! Picks the row whose reason the Why pane shows: the main event of the current milestone, or else the most important
+//! event of the frame's subject or of the user's last step. It may not be the newest.
 
 use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, CommitHold};
+use crate::session::milestones::{KeyEvent, Milestone};
 use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
-use crate::sim::explain::wording::is_refusal;
+use crate::sim::explain::wording::conclusions::ConclusionWords;
+use crate::sim::explain::wording::{are_in_same_step, is_refusal};
 use crate::sim::play::statement::Instruction;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::state::Pane;
 use crate::tui::view_model::View;
+use crate::tui::view_model::caption::conclusion_words;
 use crate::tui::view_model::step_words::{events_of, is_deletion};
 use crate::tui::view_model::subject::{FrameSubject, SubjectMessage};
+use std::cmp::Reverse;
 
 /// The most rows that are searched. Rows for abandoned client requests do not count.
 const STEP_ROWS_MAX: usize = 12;
 
-/// The importance of an event, lowest first.
+/// The importance of an event that is not part of a milestone, lowest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Other,
@@ -28,7 +32,6 @@ enum Rank {
     Commit,
     Deletion,
     NewLeader,
-    Violation,
 }
 
 fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
@@ -89,6 +92,8 @@ pub(super) enum MainRow<'a> {
     Listed(usize),
     /// The events of the frame's subject, which are too routine to have a row. Never empty.
     Unlisted(Vec<&'a ClusterEvent>),
+    /// A milestone's conclusion, with an event of its step.
+    Conclusion(&'a ClusterEvent, ConclusionWords),
 }
 
 /// Returns the main row among those from `first_row` on. `None` if there are none, or if the user has focused the pane
@@ -96,6 +101,9 @@ pub(super) enum MainRow<'a> {
 pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>> {
     if !view.ui.follows_newest || view.ui.focused_pane() == Pane::Why {
         return None;
+    }
+    if let Some(row) = row_of_milestone(view, first_row) {
+        return Some(row);
     }
     match view.subject() {
         Some(FrameSubject::Message(message)) => {
@@ -108,13 +116,51 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
             let is_in_step = |event: &ClusterEvent| events.iter().any(|it| it.id == event.id);
             row_of_events(view, events, &is_in_step, first_row)
         }
-        Some(FrameSubject::Other) | None => {
-            let main =
-                view.current_milestone().and_then(|it| it.main_event()).map(|it| it.event.id);
-            let row = main.and_then(|id| listed_row(view, id, &|event| event.id == id, first_row));
-            row.or_else(|| row_of_last_step(view, first_row)).map(MainRow::Listed)
-        }
+        Some(FrameSubject::Other) | None => row_of_last_step(view, first_row).map(MainRow::Listed),
     }
+}
+
+/// The row of the current milestone's main event, unless the user has turned to a message.
+fn row_of_milestone<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>> {
+    let milestone = view.current_milestone().filter(|_| view.listed_number().is_none())?;
+    let main = milestone.main_event()?;
+    if let Some(words) = conclusion_words(main, &milestone.events) {
+        return (view.ui.filter == FeedFilter::Off)
+            .then_some(MainRow::Conclusion(&main.event, words));
+    }
+    row_of_events(view, std::slice::from_ref(&main.event), &|it| it.id == main.event.id, first_row)
+}
+
+/// The key events of the newest round, which rank as they do in a caption. A play's own text has no caption to agree with.
+pub(super) fn key_events<'a>(view: &View<'a>) -> Vec<&'a KeyEvent> {
+    let newest = view.simulation.feed().newest();
+    let is_newest_round = |milestone: &Milestone<'_>| {
+        view.last_event_before_play_step().is_none()
+            && newest.is_some_and(|it| !milestone.events[0].precedes_round_of(it))
+    };
+    let milestone =
+        view.current_milestone().or_else(|| view.milestone_of_tick().filter(is_newest_round));
+    let mut events = milestone.unwrap_or_default().events;
+    events.retain(|it| it.conclusion.is_none());
+    events.sort_by_key(|it| it.rank());
+    events
+}
+
+/// The most important of the [`key_events`] that a row has.
+pub(super) fn key_event_of<'a>(
+    view: &View<'_>,
+    row: &FeedRow,
+    key_events: &[&'a KeyEvent],
+) -> Option<&'a KeyEvent> {
+    let events =
+        row.step_positions().chain([row.newest]).filter_map(|it| view.simulation.feed().get(it));
+    let events: Vec<_> = events.filter(|_| row.place.is_some()).collect();
+    // A write to disk has a row of its own, but only completes its step.
+    let stands_for = |event: &ClusterEvent, key: &ClusterEvent| {
+        event.id == key.id
+            || (matches!(event.fact, Fact::Written { .. }) && are_in_same_step(event, key))
+    };
+    key_events.iter().copied().find(|key| events.iter().any(|it| stands_for(it, &key.event)))
 }
 
 /// Returns the most important row that has a wanted event from `step` on, or else the wanted events of that step.
@@ -169,18 +215,27 @@ fn listed_row(
         return None;
     }
     let rows = view.rows().iter().enumerate().skip(first_row).filter(|(_, row)| has_event(row));
-    rows.max_by_key(|(_, row)| row_rank(view, row)).map(|(index, _)| index)
+    let key_events = key_events(view);
+    rows.max_by_key(|(_, row)| row_rank(view, row, &key_events)).map(|(index, _)| index)
 }
 
-fn row_rank(view: &View<'_>, row: &FeedRow) -> Option<Rank> {
-    match row.alarm {
-        Some(_) => Some(Rank::Violation),
-        None => events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
-    }
+/// Orders rows by importance: alarms, then key events, then all others.
+fn row_rank(
+    view: &View<'_>,
+    row: &FeedRow,
+    key_events: &[&KeyEvent],
+) -> (bool, Option<impl Ord + Copy + use<>>, Option<Rank>) {
+    let key_rank = key_event_of(view, row, key_events).map(|it| Reverse(it.rank()));
+    (
+        row.alarm.is_some(),
+        key_rank,
+        events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
+    )
 }
 
 fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
     let step = UserStep::of(view);
+    let key_events = key_events(view);
     let mut main = None;
     let mut next = None;
     let mut row_count = 0;
@@ -191,10 +246,11 @@ fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
             break;
         }
         next = Some(first);
-        let rank = row_rank(view, row)?;
+        let rank = row_rank(view, row, &key_events);
         // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
-        let is_superseded =
-            rank == Rank::NewLeader && matches!(main, Some((Rank::Commit | Rank::Deletion, _)));
+        let is_superseded = rank.1.is_none()
+            && rank.2 == Some(Rank::NewLeader)
+            && matches!(main, Some(((_, _, Some(Rank::Commit | Rank::Deletion)), _)));
         if !is_superseded {
             main = main.max(Some((rank, index)));
         }

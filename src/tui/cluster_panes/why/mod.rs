@@ -13,6 +13,7 @@ use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
+use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::tui::feed::digest::is_routine;
 use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::{FeedRow, leaves_client};
@@ -21,13 +22,16 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use crate::tui::toolkit::wrap::{wrap, wrap_hanging};
-use crate::tui::view_model::step_words::{StepWords, events_of, is_deletion, is_turning_point};
+use crate::tui::view_model::step_words::{
+    CitedReason, StepWords, events_of, is_deletion, is_turning_point,
+};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use main_row::MainRow;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
+use std::ops::Range;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Why,
@@ -189,7 +193,7 @@ fn first_row(view: &View<'_>) -> usize {
 
 /// A row, wrapped for drawing.
 struct WrappedRow<'a> {
-    /// Its index among the rows of the view. `None` for a [`MainRow::Unlisted`].
+    /// Its index among the rows of the view. `None` for a [`MainRow`] that is not listed.
     index: Option<usize>,
     row: FeedRow,
     /// Its events. Never empty.
@@ -220,28 +224,54 @@ impl<'a> WrappedRow<'a> {
     ) -> Self {
         let mark_width = if has_rule_off(&step) { RULE_OFF_WIDTH + 1 } else { 0 };
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
-        let step_words = StepWords::beside_now_pane(view, &row, &step, text_width);
+        let key_event =
+            shows_reason.then(|| main_row::key_event_of(view, &row, &main_row::key_events(view)));
+        let step_words = StepWords::beside_now_pane(view, &row, &step, text_width)
+            .explaining(key_event.flatten());
         let second_line = if shows_reason { step_words.second_line() } else { None };
         // A user who has moved the cursor to a row always gets its reason.
         let shows_requirements = view.shows().requirements || !view.ui.follows_newest;
         let second_line = second_line
             .filter(|line| shows_requirements || !line.states_requirement)
             .unwrap_or_default();
-
-        // What happened has priority over its reason.
-        let mut lines = wrap_hanging(&step_words.what, text_width, &" ".repeat(INDENT.into()));
-        truncate(view, &mut lines, area.height.max(1), text_width.saturating_sub(INDENT), "");
-
-        let reason_width = area.width.saturating_sub(reason_column(view, area.width));
-        let reason_lines_max = area.height.saturating_sub(cells(lines.len()));
-        let mut reason = wrap(&second_line.full_text(), reason_width);
-        truncate(view, &mut reason, reason_lines_max, reason_width, &second_line.citation());
+        let (lines, reason) =
+            wrap_with_reason(view, &step_words.what, &second_line, text_width, area);
         Self { index: None, row, step, lines, reason }
+    }
+
+    fn of_conclusion(
+        view: &View<'_>,
+        event: &'a ClusterEvent,
+        words: ConclusionWords,
+        area: Rect,
+    ) -> Self {
+        let text_width = area.width.saturating_sub(text_column(view, area.width));
+        let reason = CitedReason::plain(words.explanation.unwrap_or_default());
+        let (lines, reason) = wrap_with_reason(view, &words.sentence, &reason, text_width, area);
+        Self { index: None, row: FeedRow::of_step(0), step: vec![event], lines, reason }
     }
 
     fn height(&self) -> usize {
         self.lines.len() + self.reason.len()
     }
+}
+
+/// Wraps a sentence and its reason. The sentence has priority if they do not both fit.
+fn wrap_with_reason(
+    view: &View<'_>,
+    sentence: &str,
+    reason: &CitedReason,
+    text_width: u16,
+    area: Rect,
+) -> (Vec<String>, Vec<String>) {
+    let mut lines = wrap_hanging(sentence, text_width, &" ".repeat(INDENT.into()));
+    truncate(view, &mut lines, area.height.max(1), text_width.saturating_sub(INDENT), "");
+
+    let reason_width = area.width.saturating_sub(reason_column(view, area.width));
+    let reason_lines_max = area.height.saturating_sub(cells(lines.len()));
+    let mut reason_lines = wrap(&reason.full_text(), reason_width);
+    truncate(view, &mut reason_lines, reason_lines_max, reason_width, &reason.citation());
+    (lines, reason_lines)
 }
 
 /// Whether a rule that is switched off would have prevented or changed one of the events.
@@ -285,7 +315,7 @@ impl<'a> VisibleRows<'a> {
         let main_row = main_row::main_row(view, first);
         let cursor = match main_row {
             Some(MainRow::Listed(index)) => Some(index),
-            Some(MainRow::Unlisted(_)) => None,
+            Some(MainRow::Unlisted(_) | MainRow::Conclusion(..)) => None,
             None => Some(scroll.cursor),
         };
         let mut rows = Vec::new();
@@ -311,10 +341,14 @@ impl<'a> VisibleRows<'a> {
                 let shows_reason = true;
                 let main =
                     WrappedRow::new(view, FeedRow::of_step(step.len()), step, shows_reason, area);
-                fitter.free_lines = fitter.free_lines.saturating_sub(main.height());
-                rows.extend((first..extent.count).rev().map_while(|index| fitter.try_fit(index)));
-                rows.reverse();
+                let mut rows = fitter.newest_beside(&main, first..extent.count);
                 rows.insert(rows.partition_point(|row| row.step[0].id < main.step[0].id), main);
+                return Self { rows, cursor };
+            }
+            Some(MainRow::Conclusion(event, words)) => {
+                let main = WrappedRow::of_conclusion(view, event, words, area);
+                let mut rows = fitter.newest_beside(&main, first..extent.count);
+                rows.push(main);
                 return Self { rows, cursor };
             }
             None if scroll.cursor < first => {}
@@ -344,6 +378,18 @@ struct RowFitter<'a> {
 }
 
 impl<'a> RowFitter<'a> {
+    /// The last of these rows that fit along with `main`, in their order.
+    fn newest_beside(
+        &mut self,
+        main: &WrappedRow<'_>,
+        indexes: Range<usize>,
+    ) -> Vec<WrappedRow<'a>> {
+        self.free_lines = self.free_lines.saturating_sub(main.height());
+        let mut rows: Vec<_> = indexes.rev().map_while(|index| self.try_fit(index)).collect();
+        rows.reverse();
+        rows
+    }
+
     /// Wraps a row and subtracts its height from `free_lines`. `None` if it does not fit.
     fn try_fit(&mut self, index: usize) -> Option<WrappedRow<'a>> {
         if self.free_lines == 0 {
@@ -416,7 +462,8 @@ fn draw_line(
 ) {
     let is_first_line = line_in_row == 0;
     if let Some(lane_width) = lanes::width(view, pane_width) {
-        if is_first_line {
+        // A conclusion is not a step of any server.
+        if is_first_line && row.row.events > 0 {
             lanes::draw(view, &row.row, &row.step, lane_width, pen);
         } else {
             lanes::draw_continuation(view, row.step[0], lane_width, pen);

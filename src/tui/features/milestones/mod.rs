@@ -33,7 +33,12 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
     // Ticks of the running clock may still be queued.
     app.simulation.stop();
     let start = app.simulation.view().now();
-    movement(&mut app.simulation).map_err(|error| error.to_string())?;
+    movement(&mut app.simulation).map_err(|error| match error {
+        NoMilestone::AtRest | NoMilestone::NoneWithin(_) => {
+            format!("{error} c writes, x crashes a server, p splits the network.")
+        }
+        _ => error.to_string(),
+    })?;
     show_milestone(app);
     app.report_travel(Ok(()));
     let earliest = start.min(app.simulation.view().now());

@@ -2,10 +2,12 @@
 
 use crate::raft::node::Event;
 use crate::session::Page;
+use crate::session::milestones::KeyEvent;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::history::Remark;
 use crate::tui::cluster_panes::now;
+use crate::tui::features::lesson::draw::page_rows;
 use crate::tui::screen::reading_column::{page_lines, presenter_lines};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::view_model::View;
@@ -54,15 +56,42 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     let page = view.simulation.page();
     let (mut lines, rows) = match page {
         Some(Page::Way(_)) => (Vec::new(), animation_rows(view)),
-        Some(Page::Saved(1..) | Page::SavedEnd) => (page_lines(view, area), situation_rows(view)),
+        Some(Page::Saved(1..) | Page::SavedEnd) => {
+            (Vec::new(), [page_rows(view), situation_rows(view)].concat())
+        }
+        Some(Page::Own(_)) if view.current_milestone().is_some() => (Vec::new(), page_rows(view)),
         Some(Page::LeftStory) => {
             ([page_lines(view, area), vec![Line::default()]].concat(), caption_rows(view))
         }
         Some(_) => return page_lines(view, area),
         None => (Vec::new(), caption_rows(view)),
     };
-    lines.extend(presenter_lines(view, rows, area));
+    let height = area.height.saturating_sub(cells(lines.len()));
+    lines.extend(lines_with_bold_sentence(view, rows, Rect { height, ..area }));
     lines
+}
+
+/// Wraps a caption. If its bold sentence and the reason would not fit, an ellipsis replaces the first sentences.
+pub(super) fn lines_with_bold_sentence(
+    view: &View<'_>,
+    mut rows: Vec<SheetRow>,
+    area: Rect,
+) -> Vec<Line<'static>> {
+    let bold = rows.iter().position(|it| matches!(it, SheetRow::Bold(_))).unwrap_or_default();
+    let end = bold + 1 + usize::from(matches!(rows.get(bold + 1), Some(SheetRow::Text(_))));
+    // The ellipsis takes one line, and so does the rest of the caption.
+    let fits = |first: usize| {
+        let other_lines = usize::from(first > 0) + usize::from(end < rows.len());
+        presenter_lines(view, rows[first..end].to_vec(), area).len() + other_lines
+            <= area.height.into()
+    };
+    let mut nearby = (bold.saturating_sub(area.height.into())..bold)
+        .filter(|it| !matches!(rows[*it], SheetRow::Text(_)));
+    let first = nearby.find(|it| fits(*it)).unwrap_or(bold);
+    if first > 0 {
+        rows.splice(..first, [SheetRow::Text(view.theme.signs.more.to_string())]);
+    }
+    presenter_lines(view, rows, area)
 }
 
 /// During the animation to a text there is time only for decisive events. The text gives the reasons.
@@ -75,9 +104,13 @@ fn animation_rows(view: &View<'_>) -> Vec<SheetRow> {
 }
 
 fn caption_rows(view: &View<'_>) -> Vec<SheetRow> {
+    // A conclusion rests on the state of several servers, which a role play must not give away.
+    let may_show = |it: &KeyEvent| {
+        if it.conclusion.is_some() { view.playing_as.is_none() } else { view.may_show(&it.event) }
+    };
     let caption = if let Some(milestone) = view.current_milestone() {
         view.caption_with_remarks(&milestone)
-    } else if let Some(latest) = view.simulation.milestones().latest_with(|it| view.may_show(it)) {
+    } else if let Some(latest) = view.simulation.milestones().latest_with(may_show) {
         let is_new = latest.events.iter().any(|it| it.event.tick == view.cluster.now());
         // Once time goes on, a recent deletion says more than the end of the same repair.
         if (view.ui.is_running || !is_new)

@@ -38,6 +38,8 @@ pub(super) enum Importance {
     Ordinary,
     TurningPoint,
     Deletion,
+    /// The event that a milestone is about.
+    MainEvent,
     RuleOff,
 }
 

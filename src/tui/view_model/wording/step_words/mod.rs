@@ -12,15 +12,17 @@ use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::nodes;
 use crate::raft::text::join_with;
+use crate::session::milestones::{KeyEvent, Kind};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::explain::wording::Circumstances;
+use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::feed::digest::has_event;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
-use crate::tui::view_model::deletions::Deletion;
-use clauses::{Clause, join_clauses, shorten_to_fit, step_clauses};
+use clauses::{Clause, Importance, join_clauses, shorten_to_fit, step_clauses};
+pub(crate) use reasons::CitedReason;
 use series::{describe_delays, hides_retries, is_delay_series, is_rejection_series, request_names};
 use std::fmt::Write;
 
@@ -64,6 +66,16 @@ impl<'a> StepWords<'a> {
         width: u16,
     ) -> Self {
         Self::new(view, view.simulation, row, step, width, &explained_in_now_pane(view, row, step))
+    }
+
+    /// Makes the reason be about a key event of the row, unless the event is a minor one.
+    pub(crate) fn explaining(mut self, key_event: Option<&KeyEvent>) -> Self {
+        let kind = key_event.filter(|it| it.kind != Kind::Other).map(|it| it.event.fact.kind());
+        if let Some(clause) = self.clauses.iter_mut().find(|it| Some(it.event.fact.kind()) == kind)
+        {
+            clause.importance = clause.importance.max(Importance::MainEvent);
+        }
+        self
     }
 
     /// Leaves out the reasons for the `explained` events.

@@ -11,10 +11,10 @@ use crate::sim::check::{Invariant, has_too_few_votes};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{Fact, Outcome};
+use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::explain::wording::{explain_in, loss_reason, unanswered_reason};
 use crate::sim::explain::{Explanation, has_obvious_reason};
 use crate::tui::view_model::View;
-use crate::tui::view_model::deletions::Deletion;
 use crate::tui::view_model::log_check::describe_back_off;
 
 /// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
@@ -30,7 +30,7 @@ pub(crate) struct CitedReason {
 }
 
 impl CitedReason {
-    fn plain(text: String) -> Self {
+    pub(crate) fn plain(text: String) -> Self {
         Self::citing(text, None)
     }
 
@@ -63,8 +63,7 @@ impl<'a> StepWords<'a> {
         let event = main.event;
         if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
             if main.is_explained {
-                let verb = if deletion.is_single() { "was" } else { "were" };
-                let text = format!("{} {verb} never committed", deletion.range());
+                let text = deletion.never_committed_clause();
                 return deletion.was_never_committed().then(|| CitedReason::plain(text));
             }
             return Some(self.deletion_reason(main, deletion));
@@ -121,11 +120,15 @@ impl<'a> StepWords<'a> {
         }
     }
 
-    /// The line below the first sentence of a caption, which mentions a loss only if that is its subject.
+    /// The line below the bold sentence of a caption, which mentions a loss only if that is its subject.
     pub(crate) fn caption_reason(&self) -> Option<String> {
         let reason = || self.second_line().map(|it| it.full_text());
         match self.first.fact {
-            Fact::Lost { .. } | Fact::Partitioned { .. } | Fact::Healed { .. } => None,
+            Fact::Lost { .. }
+            | Fact::Partitioned { .. }
+            | Fact::Isolated { .. }
+            | Fact::WasCut(_)
+            | Fact::Healed { .. } => None,
             // The audience does not see the key that was pressed.
             Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }) => {
                 reason().or_else(|| self.main_clause()?.follow_up.clone())
