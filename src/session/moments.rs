@@ -80,6 +80,25 @@ impl Simulation {
         self.reports.follow(&self.history);
     }
 
+    /// Like [`Self::fork`], but a replay also ends here.
+    pub(crate) fn cut_off_rest(&mut self) -> Result<(), TravelError> {
+        self.fork();
+        if self.saved_run().is_some_and(|run| run.is_on_path()) {
+            self.prepare_narration(self.history.here())?;
+        }
+        Ok(())
+    }
+
+    /// A copy that is at the end of the current branch. Returns `None` if nothing would be replayed from here.
+    pub(crate) fn copy_at_end_of_branch(&self) -> Result<Option<Self>, TravelError> {
+        if !self.replays_known_path() {
+            return Ok(None);
+        }
+        let mut copy = self.clone();
+        copy.go_to_branch(self.history.here().branch)?;
+        Ok(Some(copy))
+    }
+
     /// Goes forward by one tick, along the known path or by a new action.
     pub fn tick(&mut self) -> Result<(), TravelError> {
         self.go_forward(Stop::TickEnd, Action::Tick(1))
@@ -165,14 +184,6 @@ impl Simulation {
             None => 0,
         };
         Ok(self.go_to_milestone(steps)?)
-    }
-
-    /// Whether the user has gone back past a milestone of their own run or of a saved one.
-    pub(crate) fn has_later_milestones(&self) -> bool {
-        let is_run = self.saved_run().is_some() || !self.narrator().has_texts();
-        is_run
-            && self.replays_known_path()
-            && self.milestone_after(self.history.here().steps).is_some()
     }
 
     pub(super) fn milestone_after(&self, steps: u64) -> Option<u64> {

@@ -10,7 +10,7 @@ use super::simulation::{Simulation, StatementOutcome};
 use crate::raft::ids::Tick;
 use crate::raft::node::event::words::count;
 use crate::sim::cluster::Action;
-use crate::sim::history::TravelError;
+use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::names::is_number;
 use crate::sim::play::parse_error::nearest;
 use crate::sim::play::statement::{Instruction, Play, SourcePosition};
@@ -31,6 +31,8 @@ const MEMORY_CHECK_STEPS: usize = 10_000;
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
+    /// A moment of a saved run, once it is known. The run goes on to its end first, so that the rest lies ahead.
+    InReplay(At, Option<Moment>),
     /// The first milestone after this step count. The play runs to its end first, because a round can span statements.
     MilestoneAfter(u64),
     /// The user's place in a play that has been reloaded.
@@ -129,6 +131,16 @@ impl Simulation {
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
 
+    /// Makes the moment that is being opened part of a narrated replay of the whole play, unless that is a lesson.
+    #[doc(hidden)]
+    pub fn open_in_replay(&mut self) {
+        if let Some(Opening::At(at)) = self.player.opening.as_deref()
+            && !self.narrator().is_lesson()
+        {
+            self.player.opening = Some(Box::new(Opening::InReplay(at.clone(), None)));
+        }
+    }
+
     /// Whether the play or session is still running towards the moment at which it should open.
     pub fn is_opening(&self) -> bool {
         self.player.opening.is_some()
@@ -137,7 +149,10 @@ impl Simulation {
     /// The progress of the opening: `tick 12000, 3 statements to go`.
     pub(crate) fn opening_progress(&self) -> Option<String> {
         let remaining = match &**self.player.opening.as_ref()? {
-            Opening::At(_) | Opening::MilestoneAfter(_) | Opening::Reload(_) => {
+            Opening::At(_)
+            | Opening::InReplay(..)
+            | Opening::MilestoneAfter(_)
+            | Opening::Reload(_) => {
                 self.play().map_or(0, |(open, position)| open.play.statements.len() - position)
             }
             Opening::Session(replay) => replay.lines_left(),
@@ -153,6 +168,7 @@ impl Simulation {
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let has_arrived = match &mut *opening {
             Opening::At(at) => self.go_towards(at, steps),
+            Opening::InReplay(at, moment) => self.go_past(at, moment, steps),
             Opening::MilestoneAfter(_) => self.go_towards(&At::End, steps),
             Opening::Reload(reopening) => reopening.advance(self, steps),
             Opening::Session(replay) => replay.advance(self, steps),
@@ -166,6 +182,7 @@ impl Simulation {
         // Even after a failure, the steps so far can be narrated.
         let narration = match *opening {
             Opening::At(At::StartWithStory) => self.narrate_from_start(),
+            Opening::InReplay(_, Some(moment)) => self.narrate_from(moment.steps),
             Opening::At(At::EndWithStory) => self.prepare_narration(self.history.here()),
             Opening::MilestoneAfter(steps) => {
                 self.reports.forget_alarms();
@@ -252,6 +269,24 @@ impl Simulation {
                     return Ok(true);
                 }
             }
+        }
+        Ok(false)
+    }
+
+    /// Like [`Self::go_towards`] for the end of the play, but notes the moment `at` on the way.
+    fn go_past(
+        &mut self,
+        at: &At,
+        moment: &mut Option<Moment>,
+        steps: usize,
+    ) -> Result<bool, OpenError> {
+        if moment.is_some() {
+            return self.go_towards(&At::End, steps);
+        }
+        if self.go_towards(at, steps)? {
+            let here = *moment.insert(self.history.here());
+            // The last statement may have gone beyond a tick.
+            self.go_to_branch(here.branch).map_err(OpenError::Lost)?;
         }
         Ok(false)
     }

@@ -2,6 +2,11 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use granary::ids::Tick;
+use granary::play::parse_play;
+use granary::session::saved::saving::saved_text;
+use granary::session::simulation::OpenPlay;
+use granary::session::{At, Simulation};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::prompt::{Prompt, PromptKind};
 use granary::tui::update::{ExportError, LoopRequest};
@@ -151,4 +156,67 @@ fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
         .contents();
     assert!(shown.contains("s1  ✗ DOWN") && shown.contains("tick   15"), "{shown}");
     assert!(before > 4.0, "a frame a tick: {before}");
+}
+
+/// Saves the run as `demo.play`, and returns the text.
+fn save_demo(window: &mut TestWindow) -> String {
+    let (name, text) = saved(window.keys("W demo.play")).expect("it is written");
+    window.app.saved(&name, Ok(()));
+    text
+}
+
+/// Opens a saved run as the command line does, with `--at` if there is a moment.
+fn reopen(text: &str, moment: Option<At>) -> TestWindow {
+    let play = parse_play(text).expect("it is a play");
+    let mut simulation = Simulation::open(OpenPlay::named("demo.play", play));
+    simulation.open_at(moment.clone().unwrap_or(At::StartWithStory));
+    if moment.is_some() {
+        simulation.open_in_replay();
+    }
+    simulation.finish_opening().expect("it holds");
+    TestWindow::at(simulation)
+}
+
+const DEMO: &str = "elect s2; tick 9; submit tea=mint; tick 9; crash s2; tick 4";
+
+#[test]
+fn saving_in_a_replay_keeps_the_rest_and_the_new_note() {
+    let original = save_demo(&mut after(3, DEMO));
+    let mut window = reopen(&original, None);
+    let text = save_demo(window.keys("n n n").line("note \"Who has won?\""));
+    window.sees("demo.play --at 'tick 2'");
+    assert_eq!(window.view().now(), Tick(2));
+    let ending = |text: &str| text[text.find("tea mint").expect("it has the write")..].to_owned();
+    assert_eq!(ending(&text), ending(&original));
+    reopen(&text, None).keys("n n n").sees("Who has won?");
+}
+
+#[test]
+fn a_run_that_is_opened_at_a_moment_keeps_its_rest() {
+    let original = save_demo(&mut after(3, DEMO));
+    for (moment, tick) in [(At::Start, 0), (At::Tick(Tick(4)), 4), (At::Tick(Tick(9)), 9)] {
+        let mut window = reopen(&original, Some(moment));
+        assert_eq!(window.view().now(), Tick(tick));
+        assert!(save_demo(&mut window).contains("crash s2\ntick 4\n"), "{tick}");
+    }
+}
+
+#[test]
+fn o_cuts_off_the_rest_in_a_live_run_and_in_a_replay() {
+    let mut live = after(3, DEMO);
+    let mut replay = reopen(&save_demo(&mut live), None);
+    live.keys("N N N N N");
+    replay.keys("n n n n");
+    for mut window in [live, replay] {
+        assert!(save_demo(&mut window).contains("crash s2"));
+        assert!(
+            !saved_text(&window.app.simulation, "demo").expect("it is short").contains("crash")
+        );
+        let text = save_demo(window.keys("O"));
+        assert!(text.contains("elect s2") && !text.contains("tea"), "{text}");
+        window.sees("--at end");
+    }
+    // Only ticks lie ahead here.
+    let text = save_demo(after(3, "elect s2; tick 30").keys("N O"));
+    assert!(text.contains("tick 5\n"), "{text}");
 }

@@ -160,6 +160,24 @@ pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveEr
     }
 }
 
+/// Like [`saved_text`], but includes the part of the branch that lies ahead. If the result opens at the end of that
+/// part, also returns the current tick.
+pub(crate) fn branch_text(
+    simulation: &Simulation,
+    title: &str,
+) -> Result<(String, Option<Tick>), SaveError> {
+    let Some(at_end) = simulation.copy_at_end_of_branch()? else {
+        return Ok((saved_text(simulation, title)?, None));
+    };
+    match play_text(&at_end, title) {
+        // A session has all branches, and resumes at the current moment.
+        Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => {
+            Ok((whole_text(simulation), None))
+        }
+        text => Ok((text?, Some(simulation.view().now()))),
+    }
+}
+
 /// The whole run so far as a play with this title, ending in expectations of the current state.
 pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
     let open = simulation.play().map(|(open, _)| open);
@@ -287,6 +305,11 @@ pub(in crate::session) fn saved_statement(instruction: &Instruction) -> String {
 /// The command line that opens a saved play at the moment at which it was saved.
 pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
+}
+
+/// The command line that opens a saved play at a tick.
+pub(crate) fn open_at_tick(file: &str, tick: Tick) -> String {
+    format!("granary-tui {} --at {}", shell_word(file), in_shell_quotes(&format!("tick {tick}")))
 }
 
 /// Whether the open play has a task. Only a session file can restore a task, because saved plays omit goals.

@@ -1,7 +1,8 @@
 //! Narrates a saved run automatically, in pages that each say what happened next and why.
 //!
 //! A saved run has no prose of its own. On opening, it is run to its end to find its milestones, each of which
-//! gets a page. The user then pages through them from the start. If the user leaves that path, `PgDn` leads back.
+//! gets a page. The user then pages through them from the start. If the user leaves that path without a mark,
+//! `PgDn` leads back.
 
 use super::narration::{NextText, Page, Texts};
 use crate::raft::ids::Tick;
@@ -58,6 +59,7 @@ impl NarratedPage {
             _ => None,
         });
         let key = match milestone.main_event() {
+            Some(main) if main.conclusion.is_some() => format!("{:?}", main.kind),
             Some(main) => format!("{:?} {}", main.event.node, main.event.row().word),
             None => format!("{:?}", milestone.remarks),
         };
@@ -66,9 +68,16 @@ impl NarratedPage {
 }
 
 impl AutoNarration {
-    /// Whether the user has carried on from the end of the saved run. The run is then their own, and has no pages.
+    /// Whether the user has carried on from the end of the saved run, or has left it with a mark to return to. The run is
+    /// then their own, and has no pages.
     pub(super) fn is_continued(&self, history: &History) -> bool {
-        history.has_passed(self.end) && !history.is_at(self.end)
+        !self.is_on_path(history)
+            && (history.has_passed(self.end) || history.return_mark().is_some())
+    }
+
+    fn is_on_path(&self, history: &History) -> bool {
+        let here = history.here();
+        here.steps <= self.end.steps && history.tree().passes(self.end.branch, here)
     }
 }
 
@@ -85,9 +94,7 @@ impl<'a> SavedRun<'a> {
     }
 
     pub(crate) fn is_on_path(&self) -> bool {
-        let here = self.history.here();
-        let end = self.narration.end;
-        here.steps <= end.steps && self.history.tree().passes(end.branch, here)
+        self.narration.is_on_path(self.history)
     }
 
     pub(crate) fn is_at_end(&self) -> bool {
@@ -143,12 +150,16 @@ impl Simulation {
         Some(SavedRun { narration: self.story.narration.as_ref()?, history: &self.history })
     }
 
-    /// Prepares the narration up to the current moment, and goes back to the start.
     pub(in crate::session) fn narrate_from_start(&mut self) -> Result<(), TravelError> {
+        self.narrate_from(0)
+    }
+
+    /// Prepares the narration up to the current moment, and goes back to this step count.
+    pub(in crate::session) fn narrate_from(&mut self, steps: u64) -> Result<(), TravelError> {
         let end = self.history.here();
         self.prepare_narration(end)?;
         self.reports.forget_alarms();
-        self.go_to(Moment { steps: 0, ..end })
+        self.go_to(Moment { steps: steps.min(end.steps), ..end })
     }
 
     pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {

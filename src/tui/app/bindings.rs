@@ -97,11 +97,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(12),
     row(KeyGroup::Time, &[char_key('O', App::fork)], Always("without it"))
         .id(BindingId::Fork)
-        .help("in the past: start a branch without any of your later actions")
+        .help("in the past: start a branch without anything that lies ahead")
         .refusal(|view| {
             refuse_if(
-                view.simulation.known_next_actions().is_none(),
-                "nothing that you did lies ahead of this moment: go back first (u, b)",
+                !view.simulation.is_in_past(),
+                "nothing lies ahead of this moment: go back first (u, b)",
             )
         })
         .footer(3),

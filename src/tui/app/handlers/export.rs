@@ -2,7 +2,9 @@
 //!
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
-use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
+use crate::session::saved::saving::{
+    branch_text, open_at_end, open_at_tick, replay_line, replay_statements,
+};
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
@@ -105,10 +107,19 @@ impl App {
             ));
         } else if name.ends_with(SLIDES_EXTENSION) {
             let ends_here = false;
-            self.copy_for_export().slides(slides::DEFAULT_SIZE, ends_here)?
+            let mut app = self.copy_for_export();
+            if self.simulation.play().is_none()
+                && let Some(at_end) =
+                    self.simulation.copy_at_end_of_branch().map_err(|error| error.to_string())?
+            {
+                app.simulation = at_end;
+            }
+            app.slides(slides::DEFAULT_SIZE, ends_here)?
         } else {
-            saved_text(&self.simulation, file_name::title(&name))
-                .map_err(|error| error.to_string())?
+            let (text, tick) = branch_text(&self.simulation, file_name::title(&name))
+                .map_err(|error| error.to_string())?;
+            self.ui.saved_from_tick = tick;
+            text
         };
         let overwrite = self.ui.is_overwrite_confirmed(&name);
         self.ui.hand_in = None;
@@ -127,15 +138,11 @@ impl App {
                     self.ui.saved_at = None;
                 } else {
                     self.ui.say(self.saved_play_text(name));
-                    self.ui.saved_at = Some(self.simulation.history().here());
+                    let history = self.simulation.history();
+                    let here = history.here();
+                    self.ui.saved_at =
+                        Some(self.ui.saved_from_tick.map_or(here, |_| history.end_of(here.branch)));
                 }
-            }
-            Ok(())
-                if name.ends_with(SLIDES_EXTENSION)
-                    && self.simulation.play().is_none()
-                    && self.simulation.has_later_milestones() =>
-            {
-                self.ui.say(partly_saved_text(name));
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
@@ -164,22 +171,20 @@ impl App {
 
     /// The status line after a run has been saved as a play.
     fn saved_play_text(&self, name: &str) -> String {
+        let command = match self.ui.saved_from_tick {
+            Some(tick) => open_at_tick(name, tick),
+            None => open_at_end(name),
+        };
         if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
             format!("saved {name}, but it is not a hand-in: press n to reach the task")
-        } else if self.simulation.has_later_milestones() {
-            partly_saved_text(name)
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
         } else if self.simulation.history().tree().branch_count() > 1 {
-            format!("saved this branch: {}", open_at_end(name))
+            format!("saved this branch: {command}")
         } else {
-            format!("saved as {name}: {}", open_at_end(name))
+            format!("saved as {name}: {command}")
         }
     }
-}
-
-fn partly_saved_text(name: &str) -> String {
-    format!("saved as {name}, but only up to this moment: n leads to the rest")
 }
 
 /// Whether the play is an exercise without its solution, as students get it.

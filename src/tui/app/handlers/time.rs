@@ -64,8 +64,9 @@ impl App {
     /// Starts a new branch here, so that later actions are not repeated.
     pub fn fork(&mut self) {
         self.ui.alarm = None;
-        self.simulation.fork();
+        let result = self.simulation.cut_off_rest();
         self.ui.say("the later actions will not be repeated: B shows them");
+        self.report_travel(result);
     }
 
     pub(crate) fn go_back_one_tick(&mut self) -> KeyResult {
