@@ -3,7 +3,7 @@
 //!
 //! Dots, blocks and lines become rectangles, because fonts disagree about them and leave gaps between rows.
 
-use super::{DefaultColors, hex_color, xml_text};
+use super::{DefaultColors, bidi, hex_color};
 use crate::tui::toolkit::dots::BRAILLE_BLANK;
 use crate::tui::toolkit::glyphs::symbol_width;
 use crate::tui::toolkit::pen;
@@ -63,8 +63,10 @@ enum Shape {
 struct RowMarks {
     rectangles: Vec<Mark>,
     texts: Vec<Mark>,
-    /// Whether the previous cell added an ASCII character to the last of `texts`.
-    follows_ascii: bool,
+    /// Whether the last of `texts` ends with the previous cell, and may be continued.
+    is_text_open: bool,
+    /// Whether the current cell is in a phrase that the viewer must lay out as a whole.
+    is_in_shaped_phrase: bool,
 }
 
 pub(super) fn of_frame(frame: &Buffer, defaults: DefaultColors) -> Vec<Mark> {
@@ -73,15 +75,25 @@ pub(super) fn of_frame(frame: &Buffer, defaults: DefaultColors) -> Vec<Mark> {
         let mut row_marks = RowMarks::default();
         let y = MARGIN + u32::from(row) * CELL_HEIGHT;
         let mut x = MARGIN;
-        for cell in cells(frame, row) {
-            let width = u32::from(pen::cells(symbol_width(cell.symbol()))) * CELL_WIDTH;
-            row_marks.add_cell(cell, (x, y), width, defaults);
-            x += width;
+        for phrase in cells(frame, row).chunk_by(|left, right| is_same_phrase(left, right)) {
+            let is_shaped = phrase.iter().any(|cell| cell.symbol().contains(bidi::needs_shaping));
+            row_marks.is_text_open &= !is_shaped && !row_marks.is_in_shaped_phrase;
+            row_marks.is_in_shaped_phrase = is_shaped;
+            for cell in phrase {
+                let width = u32::from(pen::cells(symbol_width(cell.symbol()))) * CELL_WIDTH;
+                row_marks.add_cell(cell, (x, y), width, defaults);
+                x += width;
+            }
         }
         marks.append(&mut row_marks.rectangles);
         marks.extend(row_marks.texts.into_iter().filter_map(trimmed));
     }
     marks
+}
+
+/// A phrase has one style, and ends at a gap of two spaces.
+fn is_same_phrase(left: &Cell, right: &Cell) -> bool {
+    left.style() == right.style() && (left.symbol(), right.symbol()) != (" ", " ")
 }
 
 impl RowMarks {
@@ -103,7 +115,7 @@ impl RowMarks {
             for [left, top, width, height] in rectangles {
                 self.add_rectangle(Layer::Foreground, &color, [x + left, y + top, width, height]);
             }
-            self.follows_ascii = false;
+            self.is_text_open = false;
         } else {
             self.add_text(cell, color, (x, y + BASELINE));
         }
@@ -126,13 +138,13 @@ impl RowMarks {
         self.rectangles.push(Mark { layer, color: color.to_owned(), y, x, shape });
     }
 
-    /// Adds a cell's text. Adjacent ASCII characters of one style share a mark. Any other character gets its own mark,
-    /// because its width in the viewer's font could shift the text after it.
+    /// Adds a cell's text. Adjacent ASCII characters of one style share a mark, and so does a shaped phrase. Any other
+    /// character gets its own mark, because its width in the viewer's font could shift the text after it.
     fn add_text(&mut self, cell: &Cell, color: String, (x, y): (u32, u32)) {
-        let is_ascii = cell.symbol().is_ascii();
+        let may_join = cell.symbol().is_ascii() || self.is_in_shaped_phrase;
         let is_bold = cell.modifier.contains(Modifier::BOLD);
-        if is_ascii
-            && self.follows_ascii
+        if may_join
+            && self.is_text_open
             && let Some(last) = self.texts.last_mut()
             && last.color == color
             && let Shape::Text { text, is_bold: was_bold } = &mut last.shape
@@ -143,7 +155,7 @@ impl RowMarks {
             let shape = Shape::Text { text: cell.symbol().to_owned(), is_bold };
             self.texts.push(Mark { layer: Layer::Foreground, color, y, x, shape });
         }
-        self.follows_ascii = is_ascii;
+        self.is_text_open = may_join;
     }
 }
 
@@ -230,7 +242,7 @@ pub(super) fn elements(marks: &[Mark], mut class_of: impl FnMut(&String) -> usiz
                 Shape::Text { text, is_bold } => {
                     let bold = if *is_bold { " b" } else { "" };
                     let length = length_attribute(text);
-                    let text = xml_text(text);
+                    let text = bidi::xml_phrase(text);
                     let _ = write!(
                         out,
                         "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\"{length}>{text}</text>"
@@ -245,11 +257,16 @@ pub(super) fn elements(marks: &[Mark], mut class_of: impl FnMut(&String) -> usiz
     out
 }
 
-/// Fixes the length of a run of ASCII characters, so that the font cannot shift them. A single character needs none.
+/// Fixes the length of a run of characters, so that the font cannot shift them. A single character needs none.
 fn length_attribute(text: &str) -> String {
     match u32::try_from(text.len()) {
         Ok(count @ 2..) if text.is_ascii() => {
             format!(" textLength=\"{}\"", format_tenths(count * CELL_WIDTH))
+        }
+        // Spaces between the letters would pull a joined script apart.
+        _ if text.contains(bidi::needs_shaping) => {
+            let length = format_tenths(u32::from(pen::columns(text)) * CELL_WIDTH);
+            format!(" textLength=\"{length}\" lengthAdjust=\"spacingAndGlyphs\"")
         }
         _ => String::new(),
     }

@@ -3,6 +3,7 @@
 //! A frame is taken apart into [`marks`]. Each is written once, with the times at which it is visible, which keeps a whole
 //! play small. A viewer that does not animate, such as a slide, shows the last frame.
 
+pub(super) mod bidi;
 mod marks;
 pub(crate) mod slide;
 

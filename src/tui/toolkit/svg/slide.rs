@@ -2,7 +2,7 @@
 //!
 //! Terminal cells cannot make square boxes with large digits, so this does not start from a frame.
 
-use super::{DefaultColors, document, hex_color, xml_text};
+use super::{DefaultColors, bidi, document, hex_color};
 use crate::raft::text::visible;
 use crate::tui::toolkit::glyphs::glyphs;
 use crate::tui::toolkit::wrap::wrap;
@@ -188,7 +188,7 @@ impl Drawing {
     ) {
         if !text.is_empty() {
             let y = self.y + baseline;
-            let text = with_keys_on_the_left(xml_text(&visible(text)));
+            let text = bidi::xml_phrase(&visible(text));
             let _ = writeln!(
                 self.elements,
                 r#"<text x="{x}" y="{y}" font-size="{font}" text-anchor="{anchor}" fill="{color}">{text}</text>"#
@@ -199,13 +199,6 @@ impl Drawing {
     fn x(&self, column: usize) -> usize {
         self.left + self.widths.iter().take(column).sum::<usize>()
     }
-}
-
-/// Inserts a left-to-right mark before each `=` in Hebrew or Arabic text. Otherwise a viewer would draw the `=5` of
-/// `KEY=5` to the left of the key.
-fn with_keys_on_the_left(xml: String) -> String {
-    let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}');
-    if xml.contains(is_right_to_left) { xml.replace('=', "&#x200e;=") } else { xml }
 }
 
 /// Returns an upper estimate of a text's width, since the viewer chooses the font.
