@@ -3,6 +3,7 @@
 //! These belong to the frame's [`super::subject`]. Without one, they are those of the log repair that is under way.
 
 use super::log_check::LogChecks;
+use super::prose::Prose;
 use super::subject::{FrameSubject, SubjectMessage, decisions};
 use super::{View, words};
 use crate::raft::ids::{Index, NodeId};
@@ -40,6 +41,7 @@ pub(crate) struct Verdict {
 impl Comparison {
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
+            None if has_moved_on_from_repair(view) => return None,
             None => match (view.repair_checks()?, view.repair_pair()) {
                 (checks, Some([leader, follower])) => checks.between(leader.id(), follower.id())?,
                 (checks, None) => return Some(checks.comparison(view)),
@@ -130,4 +132,19 @@ impl Comparison {
     pub(crate) fn verdicts(&self, has_match_column: bool) -> impl Iterator<Item = &Verdict> {
         self.verdicts.iter().filter(move |verdict| !(verdict.is_pending && has_match_column))
     }
+}
+
+/// Whether the presenter view is at a milestone or a page about something other than the repair whose replies are still
+/// in flight. Their checks would seem to belong to that milestone.
+fn has_moved_on_from_repair(view: &View<'_>) -> bool {
+    if !view.ui.presents
+        || view.ui.is_running
+        || !view.repair_checks().is_some_and(LogChecks::has_result)
+    {
+        return false;
+    }
+    let events = view.simulation.milestones().here().unwrap_or_default().events;
+    !events.is_empty()
+        && events.iter().all(|it| it.repaired_follower().is_none())
+        && !Prose::topic(view).is_some_and(Prose::is_about_appends)
 }

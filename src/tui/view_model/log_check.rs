@@ -337,6 +337,11 @@ impl LogChecks {
         }
     }
 
+    /// Whether any follower has made its check.
+    pub(super) fn has_result(&self) -> bool {
+        self.checks.iter().any(|check| check.is_done)
+    }
+
     pub(crate) fn has_follower(&self, node: NodeId) -> bool {
         self.of_follower(node).is_some()
     }
