@@ -70,6 +70,12 @@ async function loadAgain() {
   await ask('Page.reload');
   await again;
 }
+const PAPERS = [{ preferCSSPageSize: true }, {}, { landscape: true }];
+async function prints() {
+  const pdfs = [];
+  for (const paper of PAPERS) pdfs.push((await ask('Page.printToPDF', paper)).data);
+  return pdfs;
+}
 
 /** Notes in the page when its first frame was drawn, and how long the last key took. */
 const stopwatch = `(() => {
@@ -91,5 +97,5 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
   await display(1);
   await beforeLoading(stopwatch);
-  await study({ open, loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask });
+  await study({ open, loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask });
 })();

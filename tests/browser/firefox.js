@@ -44,9 +44,15 @@ const press = key => act('key', ...['keyDown', 'keyUp'].map(type => ({ type, val
 const click = (x, y) => act('pointer', { type: 'pointerMove', x: Math.round(x), y: Math.round(y) }, ...['pointerDown', 'pointerUp'].map(type => ({ type, button: 0 })));
 const evaluate = async expression => (await ask('ExecuteScript', { script: `return ${expression}`, args: [], sandbox: null })).value;
 const requests = () => evaluate(`performance.getEntriesByType('resource').map(entry => entry.name)`);
+const PAPERS = [{}, { orientation: 'landscape' }, { page: { width: 18.2, height: 11.2 }, margin: { top: 0, bottom: 0, left: 0, right: 0 } }];
+async function prints() {
+  const pdfs = [];
+  for (const paper of PAPERS) pdfs.push((await ask('Print', paper)).value);
+  return pdfs;
+}
 
 (async () => {
   driver = connect(await port(), '127.0.0.1').on('data', hear).on('error', fail);
   await ask('NewSession');
-  await study({ open: url => ask('Navigate', { url }), loadAgain: () => ask('Refresh'), evaluate, press, click, requests });
+  await study({ open: url => ask('Navigate', { url }), loadAgain: () => ask('Refresh'), evaluate, press, click, requests, prints });
 })();

@@ -33,11 +33,12 @@ function fail(why) {
 
 /**
  * Opens the page from its file, uses it, and ends the process. The browser can `open` an address, `loadAgain`, `evaluate`
- * an expression, `press` a key by its name, and `click` at a place. It knows the `requests` of the page. It may have
- * `figures` to tell after a key, change its `display`, `drop` files, reach this machine as `plainHost`, run a script
- * `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `ask` anything of its protocol.
+ * an expression, `press` a key by its name, and `click` at a place. It knows the `requests` of the page, and `prints` it
+ * on several papers. It may have `figures` to tell after a key, change its `display`, `drop` files, reach this machine as
+ * `plainHost`, run a script `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `ask` anything
+ * of its protocol.
  */
-async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, ask }) {
+async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask }) {
   const screen = () => evaluate(`document.getElementById('text')?.textContent ?? ''`);
   /** Waits until something is so, for at most a minute: the machine may be busy. */
   async function until(what, holds) {
@@ -141,11 +142,9 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);
   }
-  if (ask) {
-    await useSlides({ url, folder, open, loadAgain, evaluate, press, click, ask, until, sees });
-    await open(`${url}#lessons/figure-8`);
-    await sees('the page opens again', 'Figure 8');
-  }
+  await useSlides({ url, folder, open, loadAgain, evaluate, press, click, prints, ask, until, sees });
+  await open(`${url}#lessons/figure-8`);
+  await sees('the page opens again', 'Figure 8');
   if (becomePhone) {
     await becomePhone();
     await loadAgain();

@@ -22,6 +22,7 @@ mod practice;
 pub mod readme;
 mod refusals;
 mod run_output;
+mod slide_contents;
 mod slide_decks;
 mod slides;
 mod students;

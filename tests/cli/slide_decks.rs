@@ -11,63 +11,98 @@ use granary::tui::input::{Key, KeyCode};
 use granary::tui::update::LoopRequest;
 use std::fs;
 
-struct Slide {
-    alt: String,
+#[derive(Debug)]
+pub(super) struct Slide {
+    /// Its number, such as `12a`. The title's is `0`.
+    pub(super) id: String,
+    /// The title, or the page number.
+    pub(super) heading: String,
+    /// Its paragraphs, joined by spaces.
+    pub(super) text: String,
+    /// The cells of each server's row. The lines of a cell are joined by semicolons.
+    pub(super) rows: Vec<Vec<String>>,
     /// The picture's texts, without spaces.
-    drawn: String,
+    pub(super) drawn: String,
 }
 
 impl Slide {
-    fn shows(&self, words: &str) -> bool {
+    pub(super) fn shows(&self, words: &str) -> bool {
         self.drawn.contains(&words.replace(' ', ""))
+    }
+
+    pub(super) fn is_extra(&self) -> bool {
+        self.id.ends_with(char::is_alphabetic)
     }
 }
 
-fn slides(html: &str) -> Vec<Slide> {
+fn between<'a>(text: &'a str, start: &str, end: &str) -> Vec<&'a str> {
+    text.split(start).skip(1).filter_map(|part| Some(part.split_once(end)?.0)).collect()
+}
+
+fn without_tags(html: &str) -> String {
+    between(&format!(">{}<", html.replace("<br>", "; ")), ">", "<").concat()
+}
+
+pub(super) fn slides(html: &str) -> Vec<Slide> {
     let slide = |line: &str| {
-        let (alt, picture) = line.split_once(" alt=\"")?.1.split_once('"')?;
-        let (_, body) = picture.split_once("/style")?;
-        let texts = body.split("%3E").filter_map(|part| part.split("%3C").next());
-        Some(Slide { alt: alt.to_owned(), drawn: texts.collect::<String>().replace(' ', "") })
+        let (id, rest) = line.strip_prefix("<section id=\"")?.split_once('"')?;
+        let (text, picture) = rest.split_once("/style")?;
+        let cells = |row: &str| row.replace("</th>", "</td>");
+        let cells = |row| cells(row).split_terminator("</td>").map(without_tags).collect();
+        Some(Slide {
+            id: id.to_owned(),
+            heading: without_tags(&between(text, "<h", "</h")[0][2..]),
+            text: without_tags(&between(text, "<p>", "</p>").join(" ")),
+            rows: between(text, "<tr>", "</tr>").into_iter().skip(1).map(cells).collect(),
+            drawn: between(picture, "%3E", "%3C").concat().replace(' ', ""),
+        })
     };
     html.lines().filter_map(slide).collect()
 }
 
-fn alts(html: &str) -> Vec<String> {
-    slides(html).into_iter().map(|slide| slide.alt).collect()
+fn texts(html: &str) -> Vec<String> {
+    slides(html).into_iter().map(|slide| slide.text).collect()
 }
 
-fn html(arguments: &[&str]) -> String {
+pub(super) fn html(arguments: &[&str]) -> String {
     let ran = run(&[arguments, &["--slides", "-"]].concat());
     assert_eq!(ran.code, 0, "{arguments:?}: {}", ran.err);
     ran.out
 }
 
-fn html_of_file(text: &str, options: &[&str]) -> String {
+pub(super) fn html_of_file(text: &str, options: &[&str]) -> String {
     let folder = Folder::with(&[("mine.play", text.as_bytes())]);
     html(&[&[&*folder.path_string("mine.play")], options].concat())
 }
 
-fn save(window: &mut TestWindow, name: &str) -> String {
+pub(super) fn save(window: &mut TestWindow, name: &str) -> String {
     match window.keys(&format!("W {name}")).press(Key::plain(KeyCode::Enter)) {
         LoopRequest::Save { text, over: false, .. } => text,
         _ => panic!("{name} is not saved:\n{}", window.shown()),
     }
 }
 
-/// Checks that each slide has its number and its whole text, and names no key unless `source` does.
+/// Checks that each slide has its number, its whole text and its servers, and names no key unless `source` does.
 fn assert_is_readable(html: &str, source: &str) {
     let slides = slides(html);
-    for (number, slide) in (1..).zip(&slides) {
-        let Slide { alt, drawn } = slide;
-        assert!(!alt.is_empty(), "{drawn}");
-        assert!(slide.shows(&format!("{number} of {}", slides.len())), "{drawn}");
-        for word in alt.split([' ', '.', ',']).filter(|it| it.chars().all(char::is_alphanumeric)) {
-            assert!(slide.shows(word), "{word} of {alt} is not in {drawn}");
+    assert!(slides.len() > 1);
+    for slide in &slides {
+        let Slide { id, heading, text, rows, drawn } = slide;
+        assert!(!text.is_empty() && !rows.is_empty(), "{slide:?}");
+        assert!(slide.shows(heading), "{slide:?}");
+        assert!(id == "0" || heading.starts_with(&format!("{id} of ")), "{slide:?}");
+        for word in text.split([' ', '.', ',']).filter(|it| it.chars().all(char::is_alphanumeric)) {
+            assert!(slide.shows(word), "{word} of {text} is not in {drawn}");
         }
-        for hint in ["Press", "press", "n: next", "space:", "Keys:", "[z]", "[H]", "only the logs"]
-        {
-            assert!(!slide.shows(hint) || (source.contains(hint) && alt.contains(hint)), "{drawn}");
+        let hints = ["Press", "press", "n: next", "space:", "Keys:", "[z]", "[H]", "only the logs"];
+        for hint in hints {
+            assert!(
+                !slide.shows(hint) || (source.contains(hint) && text.contains(hint)),
+                "{drawn}"
+            );
+        }
+        for leftover in ["IN PAST", "Y returns", "`"] {
+            assert!(!slide.shows(leftover) && !text.contains(leftover), "{slide:?}");
         }
     }
 }
@@ -84,12 +119,13 @@ fn every_built_in_play_has_a_slide_for_each_page() {
         assert_is_readable(&html, &format!("{play:?}"));
     }
     assert_is_readable(&html(&["practice-418"]), "");
+    assert_is_readable(&html(&["stale-read"]), "");
 }
 
 #[test]
 fn a_play_that_fails_without_its_rule_ends_with_that_failure() {
-    let alts = alts(&html(&["rules/random-timeouts"]));
-    let [_, _, _, last] = &alts[..] else { panic!("{alts:#?}") };
+    let texts = texts(&html(&["rules/random-timeouts"]));
+    let [_, _, _, last] = &texts[..] else { panic!("{texts:#?}") };
     assert!(last.starts_with("Without random-timeouts") && last.contains("no leader"), "{last}");
 }
 
@@ -108,13 +144,14 @@ fn answers_and_solutions_come_on_the_next_slide() {
         let [title, question, answer, task, solution] = &slides[..] else {
             panic!("{}", slides.len())
         };
-        assert_eq!(title.alt, "mine");
+        assert_eq!(title.heading, "mine");
+        assert_eq!(solution.id, if ending.is_empty() { "3a" } else { "4" });
         assert!(question.shows("Ann") && question.shows("Bob"));
         for words in ["Never", "Surely", "✓"] {
             assert!(!question.shows(words) && answer.shows(words), "{words}");
         }
-        assert_eq!(task.alt, "Elect it.");
-        assert!(solution.alt.contains("elect s2; settle") && solution.shows("s2 leads"));
+        assert_eq!(task.text, "Elect it.");
+        assert!(solution.text.contains("elect s2; settle") && solution.shows("s2 leads"));
     }
 }
 
@@ -125,7 +162,9 @@ fn a_long_text_is_shown_whole_at_any_size() {
     for size in ["1x1", "80x24", "200x12"] {
         let play = format!("about \"{text}\"\ncluster 9\nnote \"{text}\"");
         let html = html_of_file(&play, &["--size", size]);
-        assert_eq!(alts(&html), [format!("mine {text}"), text.clone()]);
+        let [title, note] = &texts(&html)[..] else { panic!("{html}") };
+        assert!(title.starts_with(&text), "{title}");
+        assert_eq!(*note, text);
         assert_is_readable(&html, "");
     }
 }
@@ -146,23 +185,25 @@ fn a_run_has_the_same_slides_live_saved_and_as_a_session() {
     let live = save(&mut window, "demo.html");
     assert_eq!(window.app.simulation.history().here(), moment);
     assert_is_readable(&live, "");
-    let live = alts(&live);
-    assert_eq!(live[..2], ["Raft with 5 servers", "First"]);
+    assert_eq!(slides(&live)[0].heading, "Raft with 5 servers");
+    let live = texts(&live);
+    assert_eq!(live[1], "First");
     for words in ["Mine", "delete"] {
-        assert!(live.iter().any(|alt| alt.contains(words)), "{words}: {live:#?}");
+        assert!(live.iter().any(|text| text.contains(words)), "{words}: {live:#?}");
     }
-    assert!(live[live.len() - 1].contains("s5 crashes"), "{live:#?}");
+    let last_event = live.iter().rfind(|text| *text != "This is how the run ended.");
+    assert!(last_event.is_some_and(|text| text.contains("s5 crashes")), "{live:#?}");
 
     let play = save(&mut window, "demo.play");
     for options in [&[][..], &["--at", "end"]] {
-        let saved = alts(&html_of_file(&play, options));
-        assert_eq!(saved[0], "demo");
-        assert_eq!(saved[1..], live[1..]);
+        let saved = html_of_file(&play, options);
+        assert_eq!(slides(&saved)[0].heading, "demo");
+        assert_eq!(texts(&saved), live);
     }
-    assert!(alts(&html_of_file(&play, &["--at", "tick 3"])).len() < live.len());
+    assert!(texts(&html_of_file(&play, &["--at", "tick 3"])).len() < live.len());
     let mut session = String::new();
     write_session(&mut window, &mut session);
-    assert_eq!(alts(&html_of_file(&session, &[])), live);
+    assert_eq!(texts(&html_of_file(&session, &[])), live);
 }
 
 #[test]
@@ -180,26 +221,31 @@ fn random_runs_have_readable_slides() {
 fn w_saves_the_whole_play_until_the_user_leaves_it() {
     let mut window = TestWindow::shipped("first-election");
     window.keys("n n W").sees(".html").keys("Esc");
-    assert_eq!(alts(&save(&mut window, "a.HTML")), alts(&html(&["first-election"])));
-    let own = save(window.line("crash s2"), "a.html");
-    assert!(alts(&own).last().is_some_and(|alt| alt.contains("s2 crashes")), "{:?}", alts(&own));
+    assert_eq!(texts(&save(&mut window, "a.HTML")), texts(&html(&["first-election"])));
+    let own = save(window.keys("m Enter").line("crash s2"), "a.html");
+    assert!(
+        texts(&own).last().is_some_and(|text| text.contains("s2 crashes")),
+        "{:?}",
+        texts(&own)
+    );
     assert_is_readable(&own, "");
 }
 
 #[test]
 fn nothing_is_written_for_too_many_slides_or_a_failing_play() {
     let notes = |count| format!("cluster 1\n{}", "note \"a\"\n".repeat(count));
-    assert_eq!(slides(&html_of_file(&notes(499), &[])).len(), 500);
-    let faults = "crash s1; tick 1; restart s1; tick 1\n".repeat(260);
+    assert_eq!(slides(&html_of_file(&notes(999), &[])).len(), 1000);
+    let faults = "crash s1; tick 1; restart s1; tick 1\n".repeat(510);
+    let too_many = "1000 slides";
     for (play, code, message) in
-        [(&*notes(500), 2, "500 slides"), (&faults, 2, "500 slides"), (FAILING_PLAY, 1, "leader")]
+        [(&*notes(1000), 2, too_many), (&faults, 2, too_many), (FAILING_PLAY, 1, "leader")]
     {
         let folder = Folder::with(&[]);
         let ran = run(&["--do", play, "--slides", &folder.path_string("a.html")]);
         assert!(ran.code == code && ran.err.contains(message), "{}: {}", ran.code, ran.err);
         assert!(!folder.path("a.html").exists());
     }
-    TestWindow::playing(&notes(500)).keys("W a.html Enter").sees("500 slides");
+    TestWindow::playing(&notes(1000)).keys("W a.html Enter").sees(too_many);
     TestWindow::playing(FAILING_PLAY).keys("W a.html Enter").sees("fails in line 2");
 }
 
@@ -221,12 +267,13 @@ fn only_unedited_slides_are_replaced() {
 fn the_last_slide_is_a_final_mark_or_the_outcome_of_a_repair() {
     let last =
         |line: &str| slides(&save(&mut after(5, line), "a.html")).pop().expect("it has slides");
-    assert_eq!(last("elect s1; tick 10; mark lunch").alt, "This moment is called lunch.");
-    let crash = last("crash s1");
-    assert!(crash.alt.starts_with("s1 crashes. it loses"), "{}", crash.alt);
+    assert_eq!(last("elect s1; tick 10; mark lunch").text, "This moment is called lunch.");
+    let crash = html(&["--do", "crash s1"]);
+    let paragraphs = "<p><b>s1 crashes</b></p><p>it loses";
+    assert!(crash.rsplit("<section").next().is_some_and(|it| it.contains(paragraphs)), "{crash}");
     let ending = last(&format!("{CONFLICT}; heal; tick 30"));
     assert!(
-        ending.alt == "This is how the run ended." && ending.shows("no answer"),
+        ending.text == "This is how the run ended." && ending.shows("no answer"),
         "{}",
         ending.drawn
     );

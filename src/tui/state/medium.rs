@@ -14,9 +14,8 @@ pub(crate) enum Medium {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct SlidePage {
-    /// Counted from 1.
-    pub(crate) number: usize,
-    pub(crate) count: usize,
+    /// Its number, such as `12a`, and the count of the projector's pages. The title has none.
+    pub(crate) counter: Option<(String, usize)>,
     pub(crate) kind: SlideKind,
 }
 

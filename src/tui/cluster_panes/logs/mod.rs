@@ -23,6 +23,7 @@ mod snapshot_box;
 mod store_strip;
 mod style;
 mod table;
+pub(crate) mod text_table;
 mod zoomed;
 
 use super::details;

@@ -42,7 +42,7 @@ pub(super) fn draw_headline(
         status.push_str("clock running  ");
     } else if view.simulation.page() == Some(Page::Introduction) && view.ui.medium.has_keys() {
         status.push_str("n: next  ");
-    } else if view.has_gone_back() {
+    } else if view.has_gone_back() && view.ui.medium.slide().is_none() {
         let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
     }
     if view.ui.scene.shown == Some(Scene::Election)
@@ -96,11 +96,11 @@ pub(super) fn draw_headline(
     fits
 }
 
-/// The number of this page or slide, and how many there are.
-fn page_counter(view: &View<'_>) -> Option<(usize, usize)> {
+/// The number of this page or slide, and how many pages there are.
+fn page_counter(view: &View<'_>) -> Option<(String, usize)> {
     match view.ui.medium.slide() {
-        Some(slide) => Some((slide.number, slide.count)),
-        None => view.simulation.text_counts().map(|texts| (texts.told, texts.all)),
+        Some(slide) => slide.counter.clone(),
+        None => view.simulation.text_counts().map(|texts| (texts.told.to_string(), texts.all)),
     }
 }
 

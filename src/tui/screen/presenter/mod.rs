@@ -4,7 +4,9 @@
 //! not shift between a play's texts, because space for the longest log is reserved from the start. Zoomed in, the view has
 //! only the logs.
 
+mod code_spans;
 mod headline;
+pub(crate) mod legend;
 pub(crate) mod slide;
 mod text;
 
@@ -12,6 +14,7 @@ use super::bars::footer;
 use super::panes;
 use super::reading_column::page_lines;
 use crate::session::Page;
+use crate::session::slide_show::SlideKind;
 use crate::tui::cluster_panes::logs::{self, TableKind, clients};
 use crate::tui::cluster_panes::{network, now, store};
 use crate::tui::state::layout::{Layout, split_left, split_top};
@@ -173,7 +176,8 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         Rect { width: text.width.saturating_sub(1), height: text.height + spare_lines, ..text }
     };
     let mut text = inside_margins(right);
-    if is_page_too_long(view, text) {
+    let is_title = view.ui.medium.slide().is_some_and(|it| matches!(it.kind, SlideKind::Title(_)));
+    if is_title || is_page_too_long(view, text) {
         text = inside_margins(below);
         clients::draw(view, &[], client_line, buffer);
     } else {

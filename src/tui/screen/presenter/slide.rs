@@ -1,12 +1,16 @@
 //! The presenter view as a slide: without a footer, and with the texts that only slides have.
 
+use super::code_spans;
 use super::text::text_lines;
 use crate::raft::text::join_with;
 use crate::session::Simulation;
 use crate::session::slide_show::SlideKind;
+use crate::tui::cluster_panes::logs::text_table;
 use crate::tui::parsers::file_name;
+use crate::tui::screen::reading_column::presenter_lines;
 use crate::tui::state::SlidePage;
 use crate::tui::state::layout::{Layout, SizeClass};
+use crate::tui::toolkit::deck::Slide;
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::{View, words};
@@ -18,8 +22,8 @@ use ratatui::text::Line;
 /// A width at which no sentence is wrapped.
 const UNWRAPPED_WIDTH: u16 = 10_000;
 
-/// Returns the frame and its text, or `None` if the layout is too small for the text or the headline.
-pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<(Buffer, String)> {
+/// Returns `None` if the layout is too small for the text or the headline.
+pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<Slide> {
     if layout.class == SizeClass::TooSmall || !view.presenter_fits(layout) {
         return None;
     }
@@ -28,28 +32,28 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<(Buffer, String)>
     view.ui.preferences.adapt_colors(layout.area, &mut frame);
 
     let page = view.ui.medium.slide()?;
-    let height = lines(view, page, drawn.text_area).iter().filter(|line| line.width() > 0).count();
-    if drawn.is_headline_cut || cells(height) > drawn.text_area.height {
+    let mut wrapped = lines(view, page, drawn.text_area);
+    wrapped.retain(|line| line.width() > 0);
+    if drawn.is_headline_cut || cells(wrapped.len()) > drawn.text_area.height {
         return None;
     }
-    Some((frame, alternative_text(view, page, drawn.text_area)))
+    let paragraphs = unwrapped(view, page, drawn.text_area, &wrapped).unwrap_or(wrapped);
+    Some(Slide { frame, counter: page.counter.clone(), paragraphs, table: text_table::rows(view) })
 }
 
-fn alternative_text(view: &View<'_>, page: &SlidePage, area: Rect) -> String {
-    // A caption has no full stops. Without wrapping, each of its sentences is one line.
-    let is_caption = page.kind == SlideKind::Page && view.simulation.saved_run().is_some();
-    let area = if is_caption { Rect { width: UNWRAPPED_WIDTH, ..area } } else { area };
-    let mut text = String::new();
-    for line in lines(view, page, area).iter().filter(|line| line.width() > 0) {
-        let line = line.to_string();
-        let needs_stop =
-            is_caption && !text.ends_with(['.', '?', '!']) && !line.starts_with("because");
-        if !text.is_empty() {
-            text.push_str(if needs_stop { ". " } else { " " });
-        }
-        text.push_str(line.trim());
-    }
-    text
+/// The same text as `wrapped`, with one line for each paragraph. A text may have a longer form that is chosen if it
+/// fits, so this tries ever fewer lines.
+fn unwrapped(
+    view: &View<'_>,
+    page: &SlidePage,
+    area: Rect,
+    wrapped: &[Line<'_>],
+) -> Option<Vec<Line<'static>>> {
+    let letters = |lines: &[Line<'_>]| -> String {
+        lines.iter().map(|line| line.to_string().replace(' ', "")).collect()
+    };
+    let areas = (0..=area.height).rev().map(|height| Rect::new(0, 0, UNWRAPPED_WIDTH, height));
+    areas.map(|area| lines(view, page, area)).find(|lines| letters(lines) == letters(wrapped))
 }
 
 pub(crate) fn title(simulation: &Simulation) -> String {
@@ -71,22 +75,23 @@ pub(super) fn lines(view: &View<'_>, page: &SlidePage, area: Rect) -> Vec<Line<'
         lines.push(Line::default());
     };
     match &page.kind {
-        SlideKind::Title => {
+        SlideKind::Title(paragraphs) => {
             add_paragraph(&title(view.simulation), theme.loud().bold());
             if let Some(about) =
                 view.simulation.play().and_then(|(open, _)| open.play.about.as_ref())
             {
                 add_paragraph(about, theme.loud());
             }
-            if let Some(tick) = view.simulation.saved_run().and_then(|run| run.first_kept_tick()) {
-                let text = format!(
-                    "This run is too long to show in full, so its events begin at tick {tick}."
-                );
-                add_paragraph(&text, theme.text());
+            for paragraph in paragraphs {
+                add_paragraph(paragraph, theme.text());
             }
         }
         SlideKind::Ending => add_paragraph("This is how the run ended.", theme.loud().bold()),
-        SlideKind::Page => return text_lines(view, area),
+        SlideKind::Page => lines = text_lines(view, area),
+        SlideKind::RepairStep => {
+            let milestone = view.simulation.milestones().here().unwrap_or_default();
+            lines = presenter_lines(view, view.caption(&milestone), area);
+        }
         SlideKind::Solution(statements) => {
             add_paragraph(&format!("One way to do it: {}.", statements.join("; ")), theme.text());
             lines.extend(text_lines(view, area));
@@ -96,6 +101,11 @@ pub(super) fn lines(view: &View<'_>, page: &SlidePage, area: Rect) -> Vec<Line<'
             add_paragraph(&format!("Without {rules}, the play fails here."), theme.loud().bold());
             add_paragraph(&words::sentence(why), theme.text());
         }
+    }
+    // In a client's key or value, a backtick is no markup.
+    let mut requests = view.simulation.requests().iter();
+    if !requests.any(|record| words::request(&record.what).contains('`')) {
+        code_spans::make_bold(&mut lines);
     }
     lines
 }

@@ -1,0 +1,195 @@
+//! Which slides a deck has, how they are numbered, and what they say.
+
+use super::slide_decks::{Slide, html, html_of_file, save, slides};
+use crate::support::cli::{Folder, run};
+use crate::support::window::scenarios::{CONFLICT, after};
+
+fn slides_of(statements: &str) -> Vec<Slide> {
+    slides(&html(&["--do", statements]))
+}
+
+fn with_text<'a>(slides: &'a [Slide], words: &str) -> &'a Slide {
+    let found = slides.iter().find(|slide| slide.text.contains(words));
+    found.unwrap_or_else(|| panic!("no slide says {words}: {slides:#?}"))
+}
+
+#[test]
+fn every_page_of_the_projector_has_a_slide_with_its_number() {
+    let mut window = after(5, CONFLICT);
+    let saved = save(window.line("heal; tick 30; crash s5; tick 2"), "demo.play");
+    let folder = Folder::with(&[("demo.play", saved.as_bytes())]);
+    for name in [&*folder.path_string("demo.play"), "figure-7", "lessons/figure-8"] {
+        let slides = slides(&html(&[name]));
+        let pages: Vec<_> = slides[1..].iter().filter(|slide| !slide.is_extra()).collect();
+        assert!(!slides[0].shows(&format!("of {}", pages.len())), "{:?}", slides[0]);
+        let frame = run(&[name, "--print"]).out;
+        assert!(frame.contains(&format!(" {} pages", pages.len())), "{}: {frame}", pages.len());
+        for (number, slide) in (1..).zip(&pages) {
+            assert_eq!(slide.heading, format!("{number} of {}", pages.len()));
+            assert!(slide.shows(&slide.heading), "{slide:?}");
+        }
+    }
+}
+
+#[test]
+fn the_title_says_how_to_turn_the_slides_and_explains_only_the_signs_in_use() {
+    let election = &slides_of("cluster 3; elect s1; settle")[0];
+    for words in ["arrow", "swipe", "★ leader", "◆ candidate", "no-op: an entry without a command"]
+    {
+        assert!(election.text.contains(words) && election.shows(words), "{words}: {election:?}");
+    }
+    assert!(!election.text.contains(['!', '╳', '☆']), "{election:?}");
+    let conflict = &slides(&save(after(5, CONFLICT).line("heal; tick 30"), "a.html"))[0];
+    assert!(['!', '╳', '☆'].iter().all(|sign| conflict.text.contains(*sign)), "{conflict:?}");
+    assert!(!slides_of("cluster 3; crash s1")[0].text.contains("no-op"));
+}
+
+#[test]
+fn the_table_has_the_role_the_term_and_the_log_of_each_server() {
+    let play = "cluster 3\nelect s1\nsettle\nsubmit set x \"<i>\"\nsettle\nsnapshot s2\ncrash s3\n\
+        submit set y 2\nnote \"Here\"";
+    let slides = slides(&html_of_file(play, &[]));
+    let rows: Vec<_> = with_text(&slides, "Here").rows.iter().map(|row| row.join(" | ")).collect();
+    assert_eq!(
+        rows,
+        [
+            "s1 | leader | 1 | #1-3 from term 1: no-op, x=&lt;i&gt;, y=2; committed up to #2",
+            "s2 | follower; timer 10 | 1 | snapshot up to #2 of term 1; committed up to #2",
+            "s3 | down | 1 | #1-2 from term 1: no-op, x=&lt;i&gt;",
+        ]
+    );
+}
+
+#[test]
+fn the_table_of_a_long_log_says_what_it_leaves_out() {
+    let slides = slides_of("cluster 1; elect s1; load 1; tick 150; note \"Here\"");
+    let log = &with_text(&slides, "Here").rows[0][3];
+    assert!(log.starts_with("#1-") && log.contains("not listed") && log.len() < 1000, "{log}");
+}
+
+#[test]
+fn the_table_marks_a_conflict_only_if_the_picture_does() {
+    let play = format!(
+        "cluster 5\n{CONFLICT}\nnote \"Seen\"\nnote \"Next\"\ntick 1\nask \"Hidden?\" | \"A\" | *\"B\"\nanswer \"B\""
+    );
+    let slides = slides(&html_of_file(&play, &[]));
+    let has_conflict =
+        |words| with_text(&slides, words).rows.concat().concat().contains("conflict");
+    assert!(has_conflict("Seen") && !has_conflict("Hidden"));
+}
+
+#[test]
+fn rejections_and_deletions_between_two_pages_get_extra_slides() {
+    let slides = slides(&html(&["figure-7"]));
+    let page = &with_text(&slides, "are left to repair").id;
+    let extras: Vec<_> = slides.iter().filter(|slide| slide.is_extra()).collect();
+    let ids: Vec<_> = extras.iter().map(|slide| slide.id.clone()).collect();
+    let expected: Vec<_> = ('a'..).take(ids.len()).map(|it| format!("{page}{it}")).collect();
+    assert_eq!(ids, expected);
+    let count = |words: &[&str]| {
+        extras.iter().filter(|slide| words.iter().all(|it| slide.text.contains(it))).count()
+    };
+    // The pages themselves show the first two of s7's seven rejections.
+    assert_eq!(count(&["s7", "reject"]), 5, "{extras:#?}");
+    assert_eq!([count(&["s6 deletes"]), count(&["s7 deletes"])], [1, 1], "{extras:#?}");
+    assert!(extras.iter().all(|slide| slide.shows(&slide.heading) && slide.rows.len() == 7));
+}
+
+#[test]
+fn extra_slides_follow_the_projector_through_a_jump_and_skip_the_setup() {
+    let has_deletion = |play: &str| {
+        let slides = slides(&html_of_file(&format!("cluster 5\n{CONFLICT}\n{play}"), &[]));
+        slides.iter().any(|slide| slide.is_extra() && slide.text.contains("delete"))
+    };
+    assert!(!has_deletion("heal; tick 30\nnote \"A\""));
+    assert!(has_deletion("mark m\nnote \"A\"\nheal; tick 30\nback m\nnote \"B\""));
+    assert!(has_deletion("mark m\ntick 90\nnote \"A\"\nback m\nheal; tick 30\nnote \"B\""));
+}
+
+#[test]
+fn extra_slides_give_way_at_the_limit() {
+    let notes = "note \"a\"\n".repeat(998);
+    let play = format!("cluster 5\n{CONFLICT}\n{notes}heal; tick 30\nnote \"b\"");
+    let slides = slides(&html_of_file(&play, &[]));
+    assert_eq!((slides.len(), &*slides[999].text), (1000, "b"));
+    assert!(slides[0].text.contains("left out"), "{:?}", slides[0]);
+}
+
+#[test]
+fn a_new_write_does_not_show_an_earlier_check() {
+    let repair = "cluster 3; set pipeline off; preset s1 log=[1 1 1]; preset s2 log=[1 1 1]; \
+        preset s3 log=[1]; elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all; \
+        deliver s1->s3 append; deliver s3->s1 append-reply; deliver s1->s3 append";
+    for ending in ["", "; note \"A new write\""] {
+        let slides = slides_of(&format!("{repair}; submit set x 1{ending}"));
+        let write = slides.last().expect("it has slides");
+        assert!(write.shows("x=1") && !write.shows("prevLogIndex"), "{write:?}");
+    }
+    assert!(slides_of(repair).iter().any(|slide| slide.shows("both have term 1")));
+}
+
+#[test]
+fn backticks_mark_code_but_stay_in_a_value() {
+    let failure = slides(&html(&["rules/ask-before-campaigning"]));
+    assert!(with_text(&failure, "so expect all term=1 fails").shows("so expect all term=1 fails"));
+    let long = "a very long piece of code that is wrapped to the next line of the slide";
+    let slides = slides_of(&format!("note \"Try `{long}`, or one ` alone.\""));
+    assert_eq!(slides[1].text, format!("Try {long}, or one ` alone."));
+    assert_eq!(slides[1].drawn.matches('`').count(), 1);
+    let slides = slides_of("cluster 1; elect s1; submit set x \"a `b` c\"");
+    with_text(&slides, "a `b` c");
+}
+
+/// The slides' texts, without those of the title and the last slide.
+fn inner_texts(slides: &[Slide]) -> Vec<&str> {
+    slides[1..slides.len() - 1].iter().map(|slide| &*slide.text).collect()
+}
+
+#[test]
+fn a_run_whose_first_events_are_no_longer_kept_has_all_its_milestones() {
+    let start = "elect s1; tick 5; load 10; tick 50; crash s5";
+    let short = slides_of(&format!("cluster 5; {start}; tick 45"));
+    with_text(&short, "s5 crashes");
+    let long = format!("{start}; tick 14400; crash s4");
+    let saved = save(&mut after(5, &long), "long.play");
+    let folder = Folder::with(&[("long.play", saved.as_bytes())]);
+    let introduction = run(&[&folder.path_string("long.play"), "--print"]).out;
+    assert!(introduction.contains("too long"), "{introduction}");
+
+    let long = format!("cluster 5; {long}");
+    let early = slides(&html(&["--do", &long, "--at", "tick 100"]));
+    assert_eq!(inner_texts(&early), inner_texts(&short));
+    let whole = slides_of(&long);
+    assert!(inner_texts(&whole).starts_with(&inner_texts(&short)), "{whole:#?}");
+    for slides in [whole, slides(&html_of_file(&saved, &[]))] {
+        for words in ["s1 becomes leader", "s5 crashes", "s4 crashes"] {
+            with_text(&slides, words);
+        }
+    }
+}
+
+#[test]
+fn too_many_slides_name_a_moment_that_fits() {
+    for faults in ["crash s1; tick 1; restart s1; tick 1\n", "crash s1\nrestart s1\n"] {
+        let play = format!("cluster 1\n{}", faults.repeat(510));
+        let saved = format!("# Saved by granary-tui\n{play}");
+        let folder = Folder::with(&[("long.play", saved.as_bytes())]);
+        let path = folder.path_string("long.play");
+        for input in [&["--do", &play][..], &[&path]] {
+            let error = run(&[input, &["--slides", "-"]].concat()).err;
+            let moment = error.split("--at '").nth(1).and_then(|rest| rest.split('\'').next());
+            let moment = moment.unwrap_or_else(|| panic!("{error}"));
+            let count = slides(&html(&[input, &["--at", moment]].concat())).len();
+            assert!((990..=1000).contains(&count), "{moment}: {count}");
+        }
+    }
+}
+
+#[test]
+fn joined_scripts_are_drawn_as_phrases() {
+    for phrase in ["שלום, s1 עולם", "مرحبا بالعالم", "नमस्ते दुनिया"]
+    {
+        let svg = run(&["--do", &format!("note \"{phrase}\""), "--svg", "-"]).out;
+        assert!(svg.contains(phrase), "{svg}");
+    }
+}
