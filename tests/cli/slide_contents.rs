@@ -170,8 +170,11 @@ fn a_run_whose_first_events_are_no_longer_kept_has_all_its_milestones() {
 
 #[test]
 fn too_many_slides_name_a_moment_that_fits() {
-    for faults in ["crash s1; tick 1; restart s1; tick 1\n", "crash s1\nrestart s1\n"] {
-        let play = format!("cluster 1\n{}", faults.repeat(510));
+    let faults = ["crash s1; tick 1; restart s1; tick 1\n", "crash s1\nrestart s1\n"];
+    let [with_ticks, without_ticks] = faults.map(|it| format!("cluster 1\n{}", it.repeat(510)));
+    // Its elections never end, and its first events are no longer kept.
+    let slow_network = "cluster 5\nset delay 12\ntick 30000".to_owned();
+    for play in [with_ticks, without_ticks, slow_network] {
         let saved = format!("# Saved by granary-tui\n{play}");
         let folder = Folder::with(&[("long.play", saved.as_bytes())]);
         let path = folder.path_string("long.play");
@@ -179,8 +182,9 @@ fn too_many_slides_name_a_moment_that_fits() {
             let error = run(&[input, &["--slides", "-"]].concat()).err;
             let moment = error.split("--at '").nth(1).and_then(|rest| rest.split('\'').next());
             let moment = moment.unwrap_or_else(|| panic!("{error}"));
-            let count = slides(&html(&[input, &["--at", moment]].concat())).len();
-            assert!((990..=1000).contains(&count), "{moment}: {count}");
+            let slides = slides(&html(&[input, &["--at", moment]].concat()));
+            assert!((990..=1000).contains(&slides.len()), "{moment}: {}", slides.len());
+            assert!(!slides[0].text.contains("too long"), "{moment}: {:?}", slides[0]);
         }
     }
 }

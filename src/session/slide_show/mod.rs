@@ -95,7 +95,9 @@ impl SlideShow {
         if let Some(replay) = run::replay_of(&end) {
             let whole = Self::count(replay, run::visit, start.clone());
             let kept = end.milestones().up_to(end.history().here());
-            if whole.is_ok() || kept.iter().all(|it| it.events.is_empty()) {
+            // The title and the ending take two slides.
+            let kept_fit = kept.len() + 2 <= SLIDES_MAX;
+            if whole.is_ok() || !kept_fit || kept.iter().all(|it| it.events.is_empty()) {
                 return whole;
             }
         }

@@ -124,11 +124,11 @@ fn run_to_next_page(simulation: &mut Simulation) -> Result<Option<StatementOutco
 
 /// The statements with which the play solves the current task.
 fn solution(simulation: &Simulation) -> Option<Vec<String>> {
-    let range = simulation.attempt().filter(|it| it.has_solution())?.task.solution.clone();
-    let statements = simulation.story.statements()[range].iter();
+    let attempt = simulation.attempt()?;
+    let statements = simulation.story.statements()[attempt.task.solution.clone()].iter();
     let texts = statements.filter_map(|statement| match &statement.what {
         Instruction::Solve(what) => Some(instruction_text(what)),
         _ => None,
     });
-    Some(texts.collect())
+    attempt.has_solution().then(|| texts.collect())
 }

@@ -76,7 +76,7 @@ fn section(slide: Slide, colors: DefaultColors) -> String {
     let rows: String = table.into_iter().map(table_row).collect();
     let is_styled = false;
     let headline = print::line(&frame, 0, is_styled);
-    let headline = xml_text(&Vec::from_iter(headline.split_whitespace()).join(" "));
+    let headline = xml_text(&headline.split_whitespace().collect::<Vec<_>>().join(" "));
     let url = data_url(&svg(&[Picture { frame, tenths: 0 }], colors));
     format!(
         "<section id=\"{id}\"><div>{text}<table>{TABLE_HEAD}{rows}</table></div>\
@@ -92,8 +92,8 @@ fn paragraph(line: &Line<'_>) -> String {
 }
 
 fn table_row(cells: [Vec<String>; 4]) -> String {
-    let [server, role, term, log] =
-        cells.map(|lines| Vec::from_iter(lines.iter().map(|it| bidi::xml_phrase(it))).join("<br>"));
+    let [server, role, term, log] = cells
+        .map(|lines| lines.iter().map(|it| bidi::xml_phrase(it)).collect::<Vec<_>>().join("<br>"));
     format!("<tr><th scope=\"row\">{server}</th><td>{role}</td><td>{term}</td><td>{log}</td></tr>")
 }
 
