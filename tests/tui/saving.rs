@@ -205,7 +205,7 @@ fn a_run_that_is_opened_at_a_moment_keeps_its_rest() {
 fn o_cuts_off_the_rest_in_a_live_run_and_in_a_replay() {
     let mut live = after(3, DEMO);
     let mut replay = reopen(&save_demo(&mut live), None);
-    live.keys("N N N N N");
+    live.keys("N N N N N N");
     replay.keys("n n n n");
     for mut window in [live, replay] {
         assert!(save_demo(&mut window).contains("crash s2"));
@@ -218,5 +218,5 @@ fn o_cuts_off_the_rest_in_a_live_run_and_in_a_replay() {
     }
     // Only ticks lie ahead here.
     let text = save_demo(after(3, "elect s2; tick 30").keys("N O"));
-    assert!(text.contains("tick 5\n"), "{text}");
+    assert!(text.contains("tick 4\nstep 2\n"), "{text}");
 }

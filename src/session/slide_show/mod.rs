@@ -182,7 +182,9 @@ fn advice_to_end_here(simulation: &Simulation) -> String {
             format!("end them earlier, with --slides and --at 'line {line}'")
         }
         Some(_) => format!("end them earlier, with --slides and --at 'tick {tick}'"),
-        None => format!("go back to tick {tick}, or use --slides with --at 'tick {tick}'"),
+        None => {
+            format!("go back to tick {tick} and press O, or use --slides with --at 'tick {tick}'")
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! Servers that did the same share a sentence, but only if that changes the order of no server's own events.
 
+use super::digest::is_rejection;
 use super::rows::{FeedEvents, FeedRow};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::session::Simulation;
@@ -50,8 +51,9 @@ impl Passage<'_> {
             let conflicts = self.events[0].conflict().zip(other.events[0].conflict());
             return conflicts.is_some_and(|(a, b)| a.is_like(b));
         };
+        let can_merge = other_row.can_merge(feed) || is_rejection(&other.events[0].event);
         let is_same = (self.is_same_loss(other) && row.count == other_row.count)
-            || (other_row.can_merge(feed) && row.is_same_step(other_row, feed));
+            || (can_merge && row.is_same_step(other_row, feed));
         is_same
             && !self.shares_server_with(other)
             && !self.events[0].is_alarm

@@ -9,15 +9,8 @@ use granary::node::{Event, Role};
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::panes::Pane;
 
-const SETTINGS: [&str; 7] = [
-    "pipeline off",
-    "pipeline off",
-    "delay 1..3",
-    "duplicate 10",
-    "noop off",
-    "backtrack one",
-    "snapshot 8",
-];
+const SETTINGS: [&str; 6] =
+    ["pipeline off", "delay 1..3", "duplicate 10", "noop off", "backtrack one", "snapshot 8"];
 const ACTIONS: [&str; 12] = [
     "submit town=Graz",
     "submit SERVER bird=wren",

@@ -103,7 +103,7 @@ fn a_jump_across_forgotten_events_says_so() {
 fn after_a_mark_n_steps_through_the_experiment_and_y_returns() {
     let recorded = after(3, "elect s2; tick 9; submit tea=mint; tick 9");
     let mut window = replay_of(&recorded);
-    let mark = window.keys("n n n n m").view().trace_hash();
+    let mark = window.keys("n n n n m Enter").view().trace_hash();
     let told = captions(window.line("crash s2"), "n");
     assert!(told.iter().any(|it| it.contains("becomes leader of term 2")), "{told:#?}");
     assert_eq!(window.keys("Y").view().trace_hash(), mark);

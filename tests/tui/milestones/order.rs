@@ -121,9 +121,16 @@ fn a_pending_check_is_before_next_index_or_says_why_not() {
 
 #[test]
 fn the_compared_end_of_a_snapshot_is_marked_as_committed() {
-    let line = "elect s1; tick 9; isolate s1; submit s1 a=1; elect s2; tick 9; submit s2 d=1; tick 9; snapshot s2; \
-        submit s2 e=1; tick 9; heal";
+    let line = "elect s1; tick 9; isolate s1; submit s1 a=1; elect s2; tick 9; submit s2 d=1; tick 9; snapshot s3; \
+        elect s3; tick 9; heal";
     let mut window = after(3, line);
-    window.keys("V").press_until("n", |it| caption(it).contains("s1 appends #4"));
-    assert_eq!(window.row("▌s2").matches("2✓").count(), 2, "{}", window.shown());
+    window.keys("V").press_until("n", |it| caption(it).contains("s1 rejects"));
+    window.sees("snapshot d=1 2✓");
+}
+
+#[test]
+fn servers_that_reject_the_same_append_share_a_sentence() {
+    let line = "elect s1; tick 9; isolate s1; elect s2; tick 9; heal; heartbeat s1";
+    let told = captions(&mut after(5, line), "n").join("\n");
+    assert!(told.contains("s2, s3, s4 and s5 reject s1's append"), "{told}");
 }

@@ -255,5 +255,5 @@ fn typing_or_pasting_replaces_a_suggested_name() {
 
 #[test]
 fn down_keeps_the_text_if_up_has_recalled_nothing() {
-    TestWindow::of(3).keys("c city= Up oslo Down").sees("city=oslo");
+    TestWindow::of(3).keys("c city= Up oslo Down").sees("client> city= oslo");
 }

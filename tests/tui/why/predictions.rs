@@ -35,8 +35,8 @@ fn why_names_the_recorded_action_and_the_keys_that_leave_it_out() {
 fn why_does_not_offer_a_key_that_repeats_the_plays_crash() {
     let play = "elect s1; tick\nnote \"One.\"\ncrash s1; tick\nnote \"Two.\"";
     let mut window = TestWindow::playing(play).sized(120, 40);
-    window.keys("n n N w").sees("`crash s1`").sees(":tick: s1 becomes leader");
-    assert_eq!(window.line("tick").leader(), NodeId(1));
+    window.keys("n n N w").sees("`crash s1`").sees("key O then s (tick): s1 becomes leader");
+    assert_eq!(window.keys("O s").leader(), NodeId(1));
 }
 
 #[test]

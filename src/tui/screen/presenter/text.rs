@@ -72,7 +72,7 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
 }
 
 /// Wraps a caption. If its bold sentence and the reason would not fit, an ellipsis replaces the first sentences.
-pub(super) fn lines_with_bold_sentence(
+fn lines_with_bold_sentence(
     view: &View<'_>,
     mut rows: Vec<SheetRow>,
     area: Rect,
@@ -88,7 +88,8 @@ pub(super) fn lines_with_bold_sentence(
     let mut nearby = (bold.saturating_sub(area.height.into())..bold)
         .filter(|it| !matches!(rows[*it], SheetRow::Text(_)));
     let first = nearby.find(|it| fits(*it)).unwrap_or(bold);
-    if first > 0 {
+    // A slide grows until all of its text fits.
+    if first > 0 && view.ui.medium.slide().is_none() {
         rows.splice(..first, [SheetRow::Text(view.theme.signs.more.to_string())]);
     }
     presenter_lines(view, rows, area)
