@@ -166,10 +166,10 @@ fn save_demo(window: &mut TestWindow) -> String {
 }
 
 /// Opens a saved run as the command line does, with `--at` if there is a moment.
-fn reopen(text: &str, moment: Option<At>) -> TestWindow {
+fn reopen(text: &str, moment: Option<&At>) -> TestWindow {
     let play = parse_play(text).expect("it is a play");
     let mut simulation = Simulation::open(OpenPlay::named("demo.play", play));
-    simulation.open_at(moment.clone().unwrap_or(At::StartWithStory));
+    simulation.open_at(moment.cloned().unwrap_or(At::StartWithStory));
     if moment.is_some() {
         simulation.open_in_replay();
     }
@@ -195,7 +195,7 @@ fn saving_in_a_replay_keeps_the_rest_and_the_new_note() {
 fn a_run_that_is_opened_at_a_moment_keeps_its_rest() {
     let original = save_demo(&mut after(3, DEMO));
     for (moment, tick) in [(At::Start, 0), (At::Tick(Tick(4)), 4), (At::Tick(Tick(9)), 9)] {
-        let mut window = reopen(&original, Some(moment));
+        let mut window = reopen(&original, Some(&moment));
         assert_eq!(window.view().now(), Tick(tick));
         assert!(save_demo(&mut window).contains("crash s2\ntick 4\n"), "{tick}");
     }

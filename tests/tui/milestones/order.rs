@@ -125,7 +125,8 @@ fn the_compared_end_of_a_snapshot_is_marked_as_committed() {
         elect s3; tick 9; heal";
     let mut window = after(3, line);
     window.keys("V").press_until("n", |it| caption(it).contains("s1 rejects"));
-    window.sees("snapshot d=1 2✓");
+    let shown = window.shown();
+    assert!(shown.lines().any(|it| it.contains("s3 ★  ▏snapshot") && it.contains("2✓")), "{shown}");
 }
 
 #[test]

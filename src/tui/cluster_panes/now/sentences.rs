@@ -68,15 +68,12 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
             vec![format!("{follower}'s log now matches the leader's.")]
         }
         Situation::Restarted(node) => describe_restarted(node),
-        Situation::SplitVote { term, absent, needs_timeout } => one_or_two_sentences(
-            needs_timeout,
-            if absent.is_empty() {
-                format!("The vote is split: no server can win term {term}.")
-            } else {
-                format!("The vote is split: as things stand, no candidate can win term {term}.")
-            },
-            NEEDS_TIMEOUT,
-        ),
+        Situation::SplitVote { term, absent, needs_timeout } => {
+            let no_one =
+                if absent.is_empty() { "no server" } else { "as things stand, no candidate" };
+            let split = format!("The vote is split: {no_one} can win term {term}.");
+            one_or_two_sentences(needs_timeout, split, NEEDS_TIMEOUT)
+        }
         Situation::Defeat { candidates, term, absent, needs_timeout } => one_or_two_sentences(
             needs_timeout,
             format!(
