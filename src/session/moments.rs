@@ -6,7 +6,7 @@
 use super::look_ahead::STEPS_MAX;
 use super::milestones::NoMilestone;
 use super::next_message::{self, MessageSearch, NoMessage};
-use super::opening::Opening;
+use super::opening::{At, Opening};
 use super::simulation::Simulation;
 use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::{Action, EventId};
@@ -89,13 +89,48 @@ impl Simulation {
         Ok(())
     }
 
-    /// A copy that is at the end of the current branch. Returns `None` if nothing would be replayed from here.
+    /// The last moment that going forward would replay, or the current one if there is none.
+    pub(crate) fn end_of_path_ahead(&self) -> Moment {
+        let here = self.history.here();
+        let end = if self.replays_known_path() { self.history.end_of(here.branch) } else { here };
+        // After an undo in a replay, the current branch is the undone experiment, but `n` goes on in the saved run.
+        let saved_end = self
+            .story
+            .narrated_end()
+            .filter(|_| self.saved_run().is_some_and(|run| run.is_on_path()));
+        saved_end
+            .filter(|it| it.steps > end.steps || !self.history.tree().passes(end.branch, *it))
+            .unwrap_or(end)
+    }
+
+    /// Whether the rest of the user's own play lies ahead, and has not run yet. A lesson must not be given away.
+    pub(crate) fn has_own_play_ahead(&self) -> bool {
+        let narrator = self.narrator();
+        narrator.can_continue()
+            && !narrator.is_lesson()
+            && self.play().is_some_and(|(open, _)| open.shipped.is_none())
+            // `cut_off_rest` starts another branch.
+            && self.story.current_play_moment().branch == self.history.here().branch
+    }
+
+    /// A copy that has gone through all that lies ahead. Returns `None` if nothing does.
     pub(crate) fn copy_at_end_of_branch(&self) -> Result<Option<Self>, TravelError> {
-        if !self.replays_known_path() {
+        let (here, end) = (self.history.here(), self.end_of_path_ahead());
+        if end.steps == here.steps && !self.has_own_play_ahead() {
             return Ok(None);
         }
         let mut copy = self.clone();
-        copy.go_to_branch(self.history.here().branch)?;
+        copy.go_to(end)?;
+        if copy.has_own_play_ahead() {
+            let mut finished = copy.clone();
+            finished.open_at(At::End);
+            // If a statement fails, the steps before it are still worth keeping.
+            let _ = finished.finish_opening();
+            // A play that goes back ends on another branch.
+            if finished.history.has_passed(end) {
+                copy = finished;
+            }
+        }
         Ok(Some(copy))
     }
 

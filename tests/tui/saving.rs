@@ -220,3 +220,37 @@ fn o_cuts_off_the_rest_in_a_live_run_and_in_a_replay() {
     let text = save_demo(after(3, "elect s2; tick 30").keys("N O"));
     assert!(text.contains("tick 4\nstep 2\n"), "{text}");
 }
+
+#[test]
+fn an_undone_experiment_does_not_replace_the_rest_of_a_replay() {
+    let original = save_demo(&mut after(3, DEMO));
+    let text = save_demo(reopen(&original, None).keys("n n n 1 x u"));
+    assert!(text.contains("crash s2\ntick 4\n") && !text.contains("crash s1"), "{text}");
+}
+
+#[test]
+fn the_part_of_a_play_that_has_not_run_yet_is_saved_too() {
+    let play = "cluster 3; elect s2; tick 9; note \"One.\"; crash s2; tick 4; note \"Two.\"";
+    let mut window = TestWindow::playing(play);
+    let text = save_demo(window.keys("n").line("note \"Mine.\""));
+    assert!(["One.", "Mine.", "crash s2", "Two."].iter().all(|it| text.contains(it)), "{text}");
+    assert!(!save_demo(window.keys("O")).contains("crash s2"));
+}
+
+#[test]
+fn slides_that_are_saved_in_the_past_have_the_whole_branch() {
+    let mut window = after(3, DEMO);
+    let (_, html) = saved(window.keys("N N N W demo.html")).expect("it is written");
+    assert!(html.contains("s2 crashes"));
+    let (_, html) = saved(window.keys("O W demo.html")).expect("it is written");
+    assert!(html.contains("tea=mint") && !html.contains("s2 crashes"));
+}
+
+#[test]
+fn overwriting_a_saved_run_with_an_experiment_needs_a_clear_warning() {
+    let mut window = reopen(&save_demo(&mut after(3, DEMO)), None);
+    window.keys("n n").app.saved("demo.play", Err(ExportError::Exists));
+    window.sees("already exists").misses("lacks the rest").keys("Esc 3 x");
+    window.app.saved("demo.play", Err(ExportError::Exists));
+    window.sees("lacks the rest");
+}

@@ -160,8 +160,7 @@ pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveEr
     }
 }
 
-/// Like [`saved_text`], but includes the part of the branch that lies ahead. If the result opens at the end of that
-/// part, also returns the current tick.
+/// Like [`saved_text`], but includes what lies ahead. Also returns the current tick if the play goes on beyond it.
 pub(crate) fn branch_text(
     simulation: &Simulation,
     title: &str,
@@ -174,7 +173,10 @@ pub(crate) fn branch_text(
         Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => {
             Ok((whole_text(simulation), None))
         }
-        text => Ok((text?, Some(simulation.view().now()))),
+        text => {
+            let goes_on = at_end.history().here().steps > simulation.history().here().steps;
+            Ok((text?, goes_on.then(|| simulation.view().now())))
+        }
     }
 }
 

@@ -103,7 +103,7 @@ impl Story {
         self.last_events[position.min(self.last_events.len() - 1)]
     }
 
-    fn current_play_moment(&self) -> Moment {
+    pub(super) fn current_play_moment(&self) -> Moment {
         self.path[self.position]
     }
 

@@ -100,7 +100,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("in the past: start a branch without anything that lies ahead")
         .refusal(|view| {
             refuse_if(
-                !view.simulation.is_in_past(),
+                !view.simulation.is_in_past() && !view.simulation.has_own_play_ahead(),
                 "nothing lies ahead of this moment: go back first (u, b)",
             )
         })

@@ -114,11 +114,7 @@ fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
         window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
         assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
         window.keys("O");
-        assert!(
-            window.status_line().contains("nothing that you did lies ahead"),
-            "{}",
-            window.status_line()
-        );
+        assert!(window.status_line().contains("nothing lies ahead"), "{}", window.status_line());
     }
 }
 

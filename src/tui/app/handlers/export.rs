@@ -138,13 +138,18 @@ impl App {
                     self.ui.saved_at = None;
                 } else {
                     self.ui.say(self.saved_play_text(name));
-                    let history = self.simulation.history();
-                    let here = history.here();
-                    self.ui.saved_at =
-                        Some(self.ui.saved_from_tick.map_or(here, |_| history.end_of(here.branch)));
+                    self.ui.saved_at = Some(self.simulation.end_of_path_ahead());
                 }
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
+            Err(ExportError::Exists)
+                if self.simulation.saved_run().is_some_and(|run| run.is_cut_short()) =>
+            {
+                self.ask_to_overwrite(
+                    name,
+                    "already exists, and this branch lacks the rest of the saved run",
+                );
+            }
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
                 let hand_in = self.ui.hand_in.take();

@@ -65,7 +65,7 @@ impl App {
     pub fn fork(&mut self) {
         self.ui.alarm = None;
         let result = self.simulation.cut_off_rest();
-        self.ui.say("the later actions will not be repeated: B shows them");
+        self.ui.say("what lay ahead will not be repeated: B shows it");
         self.report_travel(result);
     }
 

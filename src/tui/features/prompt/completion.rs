@@ -94,10 +94,7 @@ pub(crate) fn file_candidates(app: &App, prompt: &Prompt) -> Vec<Candidate> {
 pub(crate) fn default_file_name(app: &App) -> String {
     let simulation = &app.simulation;
     if let Some(name) = &app.ui.saved_as {
-        let here = simulation.history().here();
-        let end = simulation.history().end_of(here.branch);
-        let is_unchanged =
-            app.ui.saved_at == Some(if simulation.replays_known_path() { end } else { here });
+        let is_unchanged = app.ui.saved_at == Some(simulation.end_of_path_ahead());
         return if is_unchanged { name.clone() } else { next_name(name) };
     }
     let subject = match simulation.play() {
