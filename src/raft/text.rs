@@ -140,6 +140,16 @@ pub(crate) fn join_with(conjunction: &str, items: impl IntoIterator<Item: Displa
     if items.is_empty() { last } else { format!("{} {conjunction} {last}", items.join(", ")) }
 }
 
+/// The numbers from one to ten.
+pub(crate) const NUMBER_WORDS: [&str; 10] =
+    ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+
+/// `five`, or `12` for a number above ten.
+pub(crate) fn number_word(number: usize) -> String {
+    let word = number.checked_sub(1).and_then(|index| NUMBER_WORDS.get(index));
+    word.map_or_else(|| number.to_string(), |it| (*it).to_owned())
+}
+
 /// Whether a text begins with these words, whatever spaces separate them. Text from web pages has no-break spaces.
 pub(crate) fn starts_with_words(text: &str, prefix: &str) -> bool {
     let mut words = text.split_whitespace();

@@ -31,7 +31,7 @@ const MEMORY_CHECK_STEPS: usize = 10_000;
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
-    /// A moment of a saved run, once it is known. The run goes on to its end first, so that the rest lies ahead.
+    /// A target in a saved run, and its moment once it has been reached. The run goes on to its end, and then returns.
     InReplay(At, Option<Moment>),
     /// The first milestone after this step count. The play runs to its end first, because a round can span statements.
     MilestoneAfter(u64),

@@ -112,7 +112,7 @@ fn extra_slides_give_way_at_the_limit() {
     let play = format!("cluster 5\n{CONFLICT}\n{notes}heal; tick 30\nnote \"b\"");
     let slides = slides(&html_of_file(&play, &[]));
     assert_eq!((slides.len(), &*slides[999].text), (1000, "b"));
-    assert!(slides[0].text.contains("left out"), "{:?}", slides[0]);
+    assert!(slides[0].text.contains("have no slide"), "{:?}", slides[0]);
 }
 
 #[test]

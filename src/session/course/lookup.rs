@@ -2,8 +2,7 @@
 
 use super::practice::Problem;
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
-use crate::raft::node::event::words::NUMBER_WORDS;
-use crate::raft::text::visible;
+use crate::raft::text::{NUMBER_WORDS, visible};
 use crate::sim::play::names::is_number;
 
 /// Returns the usual name of the play that a request such as `8`, `challenge 2` or `practice` means. `entropy` picks a

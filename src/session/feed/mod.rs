@@ -109,7 +109,7 @@ impl Default for Feed {
         Self {
             events: Branches::new(FEED_MAX),
             names: Branches::new(FEED_MAX),
-            // Conclusions are not in the feed, and can follow each of its events.
+            // Each event can add a conclusion, so this needs twice the room.
             key_events: Branches::new(2 * FEED_MAX),
             timeline: Timeline::default(),
             lost: VecDeque::new(),

@@ -1,7 +1,8 @@
 //! Milestones: the moments of a run at which a lecturer would stop. Keys, captions, replays and slides all ask here.
 //!
 //! [`rule`] picks the *key events* of each step as it runs, and [`rounds`] groups them. A round's milestone is its last
-//! step with a key event. A [`Conclusion`] counts as a key event of the step that led to it. A note or a mark is a milestone too, and ends the round.
+//! step with a key event. A [`Conclusion`] counts as a key event of the step that led to it.
+//! A note or a mark is a milestone too, and ends the round.
 
 pub(super) mod rounds;
 mod rule;
@@ -72,13 +73,16 @@ impl Dated for KeyEvent {
     }
 }
 
+/// Orders key events, the most important first.
+pub(crate) type KeyRank = (bool, Kind, bool);
+
 impl KeyEvent {
-    /// The order of importance, the most important first. A request matters less than its immediate answer.
-    pub(crate) fn rank(&self) -> (bool, Kind, bool) {
+    /// A request matters less than its immediate answer.
+    pub(crate) fn rank(&self) -> KeyRank {
         (!self.is_alarm, self.kind, matches!(self.event.fact, Fact::Asked { .. }))
     }
 
-    /// Whether an event is due to a message that was sent during this event's round, or after it.
+    /// Whether `event` belongs to a later round.
     pub(crate) fn precedes_round_of(&self, event: &ClusterEvent) -> bool {
         self.round.is_over_at(event)
     }

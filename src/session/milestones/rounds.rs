@@ -11,7 +11,6 @@ use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
 use crate::sim::explain::conclusions::{Conclusion, Rest};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
-use std::cell::LazyCell;
 use std::sync::Arc;
 
 /// The delivery of the messages that were in flight at some moment, or one action of the user.
@@ -53,40 +52,47 @@ impl FinishedStep<'_> {
     /// Appends the step's key events to those of its path.
     pub(in crate::session) fn record(&self, key_events: &mut Branches<KeyEvent>) {
         let Some(first) = self.events.first() else { return };
-        let violations = self.run.checker().violations();
-        let Moment { branch, steps } = self.moment;
         let was_at_rest = key_events.newest_first().next().is_some_and(|it| it.is_at_rest);
-        let rest = LazyCell::new(|| Rest::of(self.run.view()));
-        let mut round = None;
-        let mut push = |key_events: &mut Branches<KeyEvent>,
-                        event: &ClusterEvent,
-                        kind,
-                        conclusion: Option<Conclusion>| {
-            let is_alarm = conclusion.is_none() && violations.iter().any(|it| it.event == event.id);
-            let Some(kind) = Option::or(kind, is_alarm.then_some(Kind::Other)) else { return };
-            let round = *round.get_or_insert_with(|| self.round_after(key_events));
-            let (event, conclusion, is_at_rest) =
-                (event.clone(), conclusion.map(Arc::new), rest.is_some());
-            key_events.push(
-                branch,
-                KeyEvent { event, kind, conclusion, is_alarm, steps, is_at_rest, round },
-            );
-        };
         for event in self.events {
             let kind = self.rule(key_events).kind_of(event);
-            push(key_events, event, kind, None);
+            if let Some(kind) = kind.or(self.is_alarm(event).then_some(Kind::Other)) {
+                self.push(key_events, event, kind, None);
+            }
         }
         for event in self.events {
             if let Some(conflict) = self.rule(key_events).new_conflict(event) {
-                push(key_events, event, Some(Kind::Conflict), Some(Conclusion::Conflict(conflict)));
+                self.push(key_events, event, Kind::Conflict, Some(Conclusion::Conflict(conflict)));
             }
         }
-        if let Some(split_vote) = self.rule(key_events).new_split_vote(steps) {
-            push(key_events, first, Some(Kind::SplitVote), Some(Conclusion::SplitVote(split_vote)));
+        if let Some(split_vote) = self.rule(key_events).new_split_vote(self.moment.steps) {
+            self.push(key_events, first, Kind::SplitVote, Some(Conclusion::SplitVote(split_vote)));
         }
-        if !was_at_rest && let Some(rest) = *rest {
-            push(key_events, first, Some(Kind::Rest), Some(Conclusion::Rest(rest)));
+        if !was_at_rest && let Some(rest) = Rest::of(self.run.view()) {
+            self.push(key_events, first, Kind::Rest, Some(Conclusion::Rest(rest)));
         }
+    }
+
+    fn push(
+        &self,
+        key_events: &mut Branches<KeyEvent>,
+        event: &ClusterEvent,
+        kind: Kind,
+        conclusion: Option<Conclusion>,
+    ) {
+        let Moment { branch, steps } = self.moment;
+        let (round, is_at_rest) = match key_events.newest_first().next() {
+            Some(previous) if previous.steps == steps => (previous.round, previous.is_at_rest),
+            _ => (self.round_after(key_events), Rest::of(self.run.view()).is_some()),
+        };
+        let is_alarm = conclusion.is_none() && self.is_alarm(event);
+        let conclusion = conclusion.map(Arc::new);
+        let event = event.clone();
+        key_events
+            .push(branch, KeyEvent { event, kind, conclusion, is_alarm, steps, is_at_rest, round });
+    }
+
+    fn is_alarm(&self, event: &ClusterEvent) -> bool {
+        self.run.checker().violations().iter().any(|violation| violation.event == event.id)
     }
 
     fn rule<'r>(&'r self, earlier: &'r Branches<KeyEvent>) -> Rule<'r> {

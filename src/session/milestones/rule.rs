@@ -136,8 +136,11 @@ impl Rule<'_> {
 
     /// Returns the split vote that the step with this count has completed.
     pub(super) fn new_split_vote(&self, steps: u64) -> Option<SplitVote> {
-        let ends_vote_message = self.step_events.iter().any(|it| {
-            matches!(it.fact, Fact::Delivered { kind, .. } | Fact::Lost { kind, .. } if matches!(kind, MessageKind::Vote | MessageKind::VoteReply))
+        let ends_vote_message = self.step_events.iter().any(|it| match it.fact {
+            Fact::Delivered { kind, .. } | Fact::Lost { kind, .. } => {
+                matches!(kind, MessageKind::Vote | MessageKind::VoteReply)
+            }
+            _ => false,
         });
         if !ends_vote_message && self.earlier.newest_first().next()?.steps != steps {
             return None;

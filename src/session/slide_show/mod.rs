@@ -106,7 +106,7 @@ impl SlideShow {
         Ok(Self { omission: Some(omission), ..Self::count(end, run::visit, start)? })
     }
 
-    /// Counts the slides. Steps of repairs get only the room that the others leave.
+    /// Counts the slides. At the limit, the steps of repairs are dropped first.
     fn count(source: Simulation, visit: Visit, start: Simulation) -> Result<Self, SlidesError> {
         let mut slide_count = 1;
         let mut page_count = 0;
@@ -130,7 +130,7 @@ impl SlideShow {
         })?;
         let repair_steps_max = SLIDES_MAX - slide_count;
         let omission = (repair_step_count > repair_steps_max).then(|| {
-            format!("To stay within {SLIDES_MAX} slides, the last steps of repairs are left out.")
+            format!("To stay within {SLIDES_MAX} slides, some later rejections and deletions have no slide.")
         });
         Ok(Self { source, visit, start, omission, page_count, repair_steps_max })
     }
@@ -171,7 +171,7 @@ fn followed_play(simulation: &Simulation) -> Option<&OpenPlay> {
     (is_followed && !simulation.history().begins_late()).then_some(open)
 }
 
-/// Names a moment that is no later than the current one.
+/// Advises how to end the deck at or before this moment.
 fn advice_to_end_here(simulation: &Simulation) -> String {
     let tick = simulation.view().now().0.saturating_sub(1);
     match simulation.narrator().next_statement().map(|next| next.place.line) {

@@ -1,9 +1,9 @@
 //! Turns the session's events into the rows of the Why pane: decides which are shown, and which share a row. Nothing
 //! here draws.
 //!
-//! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out, and [`round`] makes the rows of a caption.
-//! The other files each read one kind of fact from
-//! the events. A row's sentence is in [`step_words`](crate::tui::view_model::step_words).
+//! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out, and [`round`] makes the rows of a caption. The
+//! other files each read one kind of fact from the events. A row's sentence is in
+//! [`step_words`](crate::tui::view_model::step_words).
 
 pub(crate) mod digest;
 pub(crate) mod filter;

@@ -13,6 +13,7 @@ use crate::sim::explain::wording::refusals_after_voting;
 use crate::sim::history::Remark;
 use crate::sim::play::pointing::without_pointing;
 use crate::tui::feed::round::{Passage, passages};
+use ratatui::style::Modifier;
 
 /// The most sentences on servers that refuse because they have voted. Any more are summarised in one.
 const REFUSAL_ROWS_MAX: usize = 2;
@@ -27,6 +28,9 @@ impl View<'_> {
         let bold =
             passages.iter().position(is_alarm).or_else(|| passages.iter().position(has_main));
         let (summarised, voters) = summarised_refusals(&passages);
+        // Without colours, bright text is bold too, and the main sentence would not stand out.
+        let is_bright_bold = self.theme.loud().add_modifier.contains(Modifier::BOLD);
+        let plain_row = if is_bright_bold { SheetRow::Text } else { SheetRow::Bright };
         let mut caption = Vec::new();
         for (index, passage) in passages.iter().enumerate() {
             let mut is_bold = Some(index) == bold;
@@ -42,11 +46,7 @@ impl View<'_> {
             if caption.is_empty() && main.event.tick < self.cluster.now() {
                 sentence.push_str(" (earlier)");
             }
-            caption.push(if is_bold {
-                SheetRow::Bold(sentence)
-            } else {
-                SheetRow::Bright(sentence)
-            });
+            caption.push(if is_bold { SheetRow::Bold(sentence) } else { plain_row(sentence) });
             caption.extend(reason.map(|it| SheetRow::Text(words::escaped(&it))));
             if passage.row.is_some() && !summarised.contains(&index) {
                 let remark = self.remark_on_other_message(&passage.events[0].event, milestone);

@@ -134,8 +134,8 @@ impl Comparison {
     }
 }
 
-/// Whether the presenter view is at a milestone or a page about something other than the repair whose replies are still
-/// in flight. Their checks would seem to belong to that milestone.
+/// Whether the presenter view shows something else while a repair's replies are in flight. Their checks would seem to
+/// belong to it.
 fn has_moved_on_from_repair(view: &View<'_>) -> bool {
     if !view.ui.presents
         || view.ui.is_running

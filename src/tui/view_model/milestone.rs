@@ -43,9 +43,17 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Of the followers that these events repair, the selected one, or else the one with the most important event.
-    fn follower_to_show<'m>(&self, events: impl Iterator<Item = &'m KeyEvent>) -> Option<NodeId> {
-        let followers = events.filter_map(|it| Some((it.repaired_follower()?, it.rank())));
+    /// Of the followers that these events repair, the selected one, or else the one with the most important event. If
+    /// there are any, a leader that steps down counts as one.
+    fn follower_to_show<'m>(
+        &self,
+        events: impl Iterator<Item = &'m KeyEvent> + Clone,
+    ) -> Option<NodeId> {
+        events.clone().find_map(KeyEvent::repaired_follower)?;
+        let follower = |it: &KeyEvent| {
+            it.repaired_follower().or(it.event.node.filter(|_| it.kind == Kind::StepDown))
+        };
+        let followers = events.filter_map(|it| Some((follower(it)?, it.rank())));
         followers.min_by_key(|&(id, rank)| (!self.is_selected(id), rank, id)).map(|(id, _)| id)
     }
 

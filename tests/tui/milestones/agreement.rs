@@ -113,8 +113,18 @@ fn check_why(window: &mut TestWindow, bold: &str) -> bool {
     let row: String = cells.map(ratatui::buffer::Cell::symbol).collect();
     let shown = window.shown();
     window.keys("V");
-    let is_same =
-        verbs.iter().any(|it| row.contains(it)) && servers.iter().any(|it| row.contains(it));
+    // A conclusion has the same words in both.
+    if verbs.is_empty() && ["sends", "have committed", "has won"].iter().any(|it| bold.contains(it))
+    {
+        let letters = |text: &str| text.to_lowercase().replace(' ', "");
+        assert!(letters(&row).contains(&letters(bold)), "`{bold}`, but `{row}`:\n{shown}");
+        return true;
+    }
+    let words: Vec<_> = row.split_whitespace().skip_while(|it| !it.starts_with('s')).collect();
+    let row_text = words.join(" ");
+    let (row_servers, row_verbs) = parse(&row_text);
+    let is_same = verbs.iter().any(|it| row_verbs.contains(it))
+        && servers.iter().any(|it| row_servers.contains(it));
     assert!(is_same || verbs.is_empty(), "`{bold}`, but `{row}`:\n{shown}");
     is_same
 }

@@ -85,7 +85,7 @@ fn a_restart_says_what_is_kept_and_is_followed_by_the_new_term() {
 fn no_cut_mentions_lost_messages() {
     for line in ["isolate s1", "cut s1->s2", "split 1|23"] {
         let text = latest_caption(&mut after(3, &format!("elect s1; settle; {line}")));
-        assert!(!text.contains("lost"), "{text}");
+        assert!(text.contains("s1") && !text.contains("lost"), "{text}");
     }
 }
 
@@ -134,4 +134,20 @@ fn servers_that_reject_the_same_append_share_a_sentence() {
     let line = "elect s1; tick 9; isolate s1; elect s2; tick 9; heal; heartbeat s1";
     let told = captions(&mut after(5, line), "n").join("\n");
     assert!(told.contains("s2, s3, s4 and s5 reject s1's append"), "{told}");
+}
+
+#[test]
+fn only_the_main_sentence_is_bold_without_colours() {
+    let mut window = TestWindow::of(5).without_colors();
+    window.keys("V 1 t sssss c y=1 Enter s 2 t s N");
+    assert_eq!(bold_sentence(&mut window).as_deref(), Some("s1 steps down as leader"));
+}
+
+#[test]
+fn a_repair_shows_the_leader_whose_step_down_is_bold() {
+    let mut window = TestWindow::of(5);
+    window.keys("V n n n n p 12|345 Enter c a=2 Enter n n n n n H");
+    window.press_until("n", |it| caption(it).contains("s2 steps down"));
+    assert_eq!(bold_sentence(&mut window).as_deref(), Some("s2 steps down as leader"));
+    window.sees("nextIndex for s2");
 }

@@ -132,7 +132,7 @@ fn when_n_has_nowhere_to_go_running_on_would_not_bring_rest() {
             }
         }
     }
-    assert!(counts.values().all(|count| *count > 0), "{counts:?}");
+    assert!(counts.len() == 5 && counts.values().all(|count| *count > 0), "{counts:?}");
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn the_caption_says_if_old_entries_are_held_back() {
         "set noop off; elect s1; settle; submit tea=mint; deliver s1->s2; crash s1; elect s2";
     let mut window = after(3, line);
     let last = captions(&mut window, "n").pop().expect("s2 wins");
-    assert!(last.starts_with("s2 and s3 follow s2") || last.starts_with("s3 follows s2"), "{last}");
+    assert!(last.starts_with("s3 follows s2"), "{last}");
     assert!(
         last.contains("#1") && last.contains("§5.4.2") && !last.contains("have comm"),
         "{last}"
@@ -193,4 +193,13 @@ fn n_promises_nothing_if_something_may_still_happen() {
         window.sees("500 ticks").sees("c writes").misses(NOTHING_MORE);
     }
     after(3, "elect s1; tick 9").keys("n").sees(NOTHING_MORE).sees("c writes, x crashes a server");
+}
+
+#[test]
+fn a_follower_with_a_leftover_entry_is_not_said_to_have_caught_up() {
+    let line = "set noop off; elect s1; tick 9; submit a=1; tick 9; isolate s1; submit s1 b=2; elect s2; tick 9; heal";
+    let mut window = after(3, line);
+    captions(&mut window, "n");
+    let last = captions(window.line("crash s3; restart s3"), "n").pop().expect("s3 catches up");
+    assert!(last.contains("up to #1") && !last.contains("caught up"), "{last}");
 }

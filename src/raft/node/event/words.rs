@@ -260,13 +260,3 @@ pub(crate) fn read_proof_clause(replied: NodeSet, round: u64) -> String {
     }
     format!("{} replied to round {round}, so it still led when it was asked", nodes(replied))
 }
-
-/// The numbers from one to ten.
-pub(crate) const NUMBER_WORDS: [&str; 10] =
-    ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-
-/// `five`, or `12` for a number above ten.
-pub(crate) fn number_word(number: usize) -> String {
-    let word = number.checked_sub(1).and_then(|index| NUMBER_WORDS.get(index));
-    word.map_or_else(|| number.to_string(), |it| (*it).to_owned())
-}

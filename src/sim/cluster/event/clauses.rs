@@ -234,11 +234,11 @@ pub(super) fn crashed(kind: CrashKind, by_cause: impl FnOnce() -> String) -> Sen
         CrashKind::Plain | CrashKind::Torn { kept: 0 } => sentence("crashes", by_cause()),
         CrashKind::AtSync => sentence(
             "crashes between a write and its sync",
-            "it was set to crash there; it loses its memory and its last write, and keeps what was synced",
+            "it was set to crash at that point; it loses its memory and its last write, and keeps what was synced",
         ),
         CrashKind::AtSend => sentence(
             "crashes right before a message leaves",
-            "it was set to crash there; it loses its memory and the message, and keeps what was synced",
+            "it was set to crash at that point; it loses its memory and the message, and keeps what was synced",
         ),
         CrashKind::Torn { .. } | CrashKind::TornZero => {
             sentence("crashes in the middle of a write", by_cause())

@@ -2,9 +2,10 @@
 
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::Tally;
-use crate::raft::node::event::words::{entries, number_word};
-use crate::raft::text::join_with;
+use crate::raft::node::event::words::entries;
+use crate::raft::text::number_word;
 use crate::sim::explain::conclusions::{Conclusion, Conflict, Rest, SplitVote};
+use crate::sim::explain::logs::joined;
 use std::cmp::Reverse;
 
 /// The wording of a conclusion.
@@ -34,8 +35,8 @@ fn describe_rest(rest: Rest) -> ConclusionWords {
     let sentence = if is_held_back || last == Index::ZERO {
         match followers.len() {
             0 => format!("{leader} leads term {term}"),
-            1 => format!("{} follows {leader} in term {term}", names(followers)),
-            _ => format!("{} follow {leader} in term {term}", names(followers)),
+            1 => format!("{} follows {leader} in term {term}", joined(followers)),
+            _ => format!("{} follow {leader} in term {term}", joined(followers)),
         }
     } else {
         let subject = match servers.len() {
@@ -43,7 +44,7 @@ fn describe_rest(rest: Rest) -> ConclusionWords {
             count @ 3.. if rest.has_all_servers => {
                 format!("all {} servers have", number_word(count))
             }
-            _ => format!("{} have", names(servers)),
+            _ => format!("{} have", joined(servers)),
         };
         if rest.ends_with_own_noop {
             format!("{subject} committed {leader}'s no-op")
@@ -53,13 +54,15 @@ fn describe_rest(rest: Rest) -> ConclusionWords {
     };
     let explanation = if is_held_back {
         let old = entries(commit.next(), last);
+        let (is, it) = if commit.next() == last { ("is", "it") } else { ("are", "them") };
         Some(format!(
-            "{leader} cannot commit {old} from before its term until it commits a new write (§5.4.2)."
+            "{old} {is} from before {leader}'s term, so {leader} can commit {it} only with a new write (§5.4.2)."
         ))
     } else {
         let whom =
             if rest.has_all_servers { "every follower" } else { "every server that it reaches" };
-        (!followers.is_empty()).then(|| format!("{leader} leads, and {whom} has caught up."))
+        let has_replicated = !followers.is_empty() && last > Index::ZERO;
+        has_replicated.then(|| format!("{leader} leads, and {whom} has all of its entries."))
     };
     ConclusionWords { sentence, explanation, needs_explanation: is_held_back }
 }
@@ -70,7 +73,7 @@ fn describe_conflict(conflict: &Conflict, followers: NodeSet) -> ConclusionWords
         Some((first, last)) => format!("an append with {}", entries(first, last)),
         None => "its snapshot".to_owned(),
     };
-    let followers = names(followers);
+    let followers = joined(followers);
     ConclusionWords {
         sentence: format!("{leader} sends {message} to {followers}"),
         explanation: Some(format!("To accept it, {followers} would have to delete {deleted}.")),
@@ -84,18 +87,14 @@ fn describe_split_vote(split_vote: &SplitVote) -> ConclusionWords {
     tallies.sort_by_key(|it| Reverse(count(it)));
     let clauses = tallies.chunk_by(|a, b| count(a) == count(b)).map(|tied| {
         let (votes, voters) = count(&tied[0]);
-        let candidates = names(tied.iter().map(|it| it.server()).collect());
+        let candidates = joined(tied.iter().map(|it| it.server()).collect());
         let (has, each) = if tied.len() == 1 { ("has", "") } else { ("have", " each") };
         format!("{candidates} {has} {votes} of {voters} votes{each}")
     });
     let clauses = clauses.collect::<Vec<_>>().join("; ");
     ConclusionWords {
         sentence: format!("no candidate has won term {}: {clauses}", split_vote.term),
-        explanation: Some("No more votes are on their way to them.".to_owned()),
+        explanation: Some("No more votes are in flight.".to_owned()),
         needs_explanation: false,
     }
-}
-
-fn names(servers: NodeSet) -> String {
-    join_with("and", servers.iter())
 }

@@ -7,10 +7,10 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::event::words::{Wording, entries};
 use crate::raft::node::{Event, RuleName};
-use crate::raft::text::join_with;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::explain::conflict::partition_point;
+use crate::sim::explain::logs::joined;
 
 /// The most removed entries that a sentence lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;
@@ -97,13 +97,12 @@ impl<'a> Deletion<'a> {
 
     /// Says that `servers` removed these entries, and that some of them lost their snapshots too.
     pub(crate) fn report(&self, servers: NodeSet, without_snapshot: NodeSet) -> Vec<String> {
-        let names = |servers: NodeSet| join_with("and", servers.iter());
         let mut sentences =
-            vec![format!("{} {} {}.", names(servers), self.verb(), self.described())];
+            vec![format!("{} {} {}.", joined(servers), self.verb(), self.described())];
         if !without_snapshot.is_empty() {
             sentences.push(format!(
                 "{} also lost a snapshot of all earlier entries.",
-                names(without_snapshot)
+                joined(without_snapshot)
             ));
         }
         sentences

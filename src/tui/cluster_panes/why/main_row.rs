@@ -3,7 +3,7 @@
 
 use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, CommitHold};
-use crate::session::milestones::{KeyEvent, Milestone};
+use crate::session::milestones::{KeyEvent, KeyRank, Milestone};
 use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
@@ -131,7 +131,7 @@ fn row_of_milestone<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>
     row_of_events(view, std::slice::from_ref(&main.event), &|it| it.id == main.event.id, first_row)
 }
 
-/// The key events of the newest round, which rank as they do in a caption. A play's own text has no caption to agree with.
+/// The key events of the newest round, which rank as they do in a caption. Empty while a play's own text is shown.
 pub(super) fn key_events<'a>(view: &View<'a>) -> Vec<&'a KeyEvent> {
     let newest = view.simulation.feed().newest();
     let is_newest_round = |milestone: &Milestone<'_>| {
@@ -219,18 +219,20 @@ fn listed_row(
     rows.max_by_key(|(_, row)| row_rank(view, row, &key_events)).map(|(index, _)| index)
 }
 
-/// Orders rows by importance: alarms, then key events, then all others.
-fn row_rank(
-    view: &View<'_>,
-    row: &FeedRow,
-    key_events: &[&KeyEvent],
-) -> (bool, Option<impl Ord + Copy + use<>>, Option<Rank>) {
-    let key_rank = key_event_of(view, row, key_events).map(|it| Reverse(it.rank()));
-    (
-        row.alarm.is_some(),
-        key_rank,
-        events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
-    )
+/// The importance of a row, lowest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct RowRank {
+    is_alarm: bool,
+    key_event: Option<Reverse<KeyRank>>,
+    any_event: Option<Rank>,
+}
+
+fn row_rank(view: &View<'_>, row: &FeedRow, key_events: &[&KeyEvent]) -> RowRank {
+    RowRank {
+        is_alarm: row.alarm.is_some(),
+        key_event: key_event_of(view, row, key_events).map(|it| Reverse(it.rank())),
+        any_event: events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
+    }
 }
 
 fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
@@ -248,9 +250,13 @@ fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
         next = Some(first);
         let rank = row_rank(view, row, &key_events);
         // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
-        let is_superseded = rank.1.is_none()
-            && rank.2 == Some(Rank::NewLeader)
-            && matches!(main, Some(((_, _, Some(Rank::Commit | Rank::Deletion)), _)));
+        let is_superseded = matches!(
+            rank,
+            RowRank { is_alarm: false, key_event: None, any_event: Some(Rank::NewLeader) }
+        ) && matches!(
+            main,
+            Some((RowRank { any_event: Some(Rank::Commit | Rank::Deletion), .. }, _))
+        );
         if !is_superseded {
             main = main.max(Some((rank, index)));
         }

@@ -35,7 +35,9 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
     let start = app.simulation.view().now();
     movement(&mut app.simulation).map_err(|error| match error {
         NoMilestone::AtRest | NoMilestone::NoneWithin(_) => {
-            format!("{error} c writes, x crashes a server, p splits the network.")
+            let split =
+                if app.simulation.view().node_count() > 1 { ", p splits the network" } else { "" };
+            format!("{error} c writes, x crashes a server{split}.")
         }
         _ => error.to_string(),
     })?;

@@ -11,13 +11,17 @@ pub(crate) fn of(drawn_text: &str, theme: &Theme) -> String {
         (signs.follower, "follower"),
         (signs.down, "down, lost or deleted"),
     ];
-    let used_roles = roles.iter().filter(|(sign, _)| drawn_text.contains(*sign));
+    // An ASCII sign for a role or a vote cannot be told from the letters and punctuation on a slide.
+    let used_roles =
+        roles.iter().filter(|(sign, _)| !sign.is_ascii() && drawn_text.contains(*sign));
     let roles: Vec<_> = used_roles.map(|(sign, role)| format!("{sign} {role}")).collect();
-    let others = [
+    let symbols = [
         (signs.stale.to_string(), " a leader that is stale, or has no majority"),
         (signs.votes[0].to_string(), " a vote that a candidate has received"),
         (format!("{}s", signs.next), "2 after a role: the server has voted for s2"),
         (signs.cut.to_string(), " a cut link"),
+    ];
+    let others = [
         ("timer".to_owned(), ": the ticks until a server's election timer runs out"),
         ("#".to_owned(), "1 is index 1 of a log. The number in an entry is its term."),
         (theme.committed_sign().to_string(), " in an entry: its server knows that it is committed"),
@@ -25,7 +29,11 @@ pub(crate) fn of(drawn_text: &str, theme: &Theme) -> String {
         ("no-op".to_owned(), ": an entry without a command, which lets a leader commit older ones"),
     ];
     let mut lines = vec![roles.join(", ")];
-    let used = others.iter().filter(|(sign, _)| drawn_text.contains(sign));
+    let has_conflict =
+        drawn_text.split('!').skip(1).any(|rest| rest.starts_with(|it: char| it.is_ascii_digit()));
+    let all = symbols.iter().filter(|(sign, _)| !sign.is_ascii()).chain(&others);
+    let used =
+        all.filter(|(sign, _)| if sign == "!" { has_conflict } else { drawn_text.contains(sign) });
     lines.extend(used.map(|(sign, meaning)| format!("{sign}{meaning}")));
     lines.join("\n")
 }

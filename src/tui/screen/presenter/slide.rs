@@ -104,7 +104,8 @@ pub(super) fn lines(view: &View<'_>, page: &SlidePage, area: Rect) -> Vec<Line<'
     }
     // In a client's key or value, a backtick is no markup.
     let mut requests = view.simulation.requests().iter();
-    if !requests.any(|record| words::request(&record.what).contains('`')) {
+    let has_backtick = lines.iter().any(|line| line.to_string().contains('`'));
+    if has_backtick && !requests.any(|record| words::request(&record.what).contains('`')) {
         code_spans::make_bold(&mut lines);
     }
     lines

@@ -85,9 +85,8 @@ fn lines_with_bold_sentence(
         presenter_lines(view, rows[first..end].to_vec(), area).len() + other_lines
             <= area.height.into()
     };
-    let mut nearby = (bold.saturating_sub(area.height.into())..bold)
-        .filter(|it| !matches!(rows[*it], SheetRow::Text(_)));
-    let first = nearby.find(|it| fits(*it)).unwrap_or(bold);
+    let first =
+        (bold.saturating_sub(area.height.into())..bold).find(|it| fits(*it)).unwrap_or(bold);
     // A slide grows until all of its text fits.
     if first > 0 && view.ui.medium.slide().is_none() {
         rows.splice(..first, [SheetRow::Text(view.theme.signs.more.to_string())]);
