@@ -200,8 +200,8 @@ fn a_lesson_asks_a_question() {
 fn the_recorded_demonstration_elects_both_leaders() {
     let mut window = TestWindow::of(3);
     let mut instructions = Instructions::below("Record a demonstration");
-    instructions.follow(&mut window, &["1 t n n"]);
+    instructions.follow(&mut window, &["1 t n n n"]);
     window.sees("s1 leads term 1");
-    instructions.follow(&mut window, &["c x=5 Enter n n n", "x", "2 t n n"]);
+    instructions.follow(&mut window, &["c x=5 Enter n n n", "x", "2 t n n n"]);
     window.sees("s2 leads term 2");
 }

@@ -54,7 +54,7 @@ impl<'a> View<'a> {
             it.repaired_follower().or(it.event.node.filter(|_| it.kind == Kind::StepDown))
         };
         let followers = events.filter_map(|it| Some((follower(it)?, it.rank())));
-        followers.min_by_key(|&(id, rank)| (!self.is_selected(id), rank, id)).map(|(id, _)| id)
+        followers.min_by_key(|&(id, rank)| (!self.is_selected(id), rank)).map(|(id, _)| id)
     }
 
     /// The presenter view's scene for a milestone, and for a repair its follower.

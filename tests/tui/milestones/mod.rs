@@ -72,10 +72,13 @@ fn bold_sentence(window: &mut TestWindow) -> Option<String> {
         });
     }
     let words = bold_text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let sentences = || caption.split(" / ");
-    let has_start = |it: &&str| words.contains(&it.chars().take(PREFIX_CHARS).collect::<String>());
-    let whole = sentences().filter(|it| words.contains(it)).max_by_key(|it| it.len());
-    whole.or_else(|| sentences().find(has_start)).map(str::to_owned)
+    // Other bold text can lie between the lines of a sentence, so only its start is sure to be found.
+    let found_len = |sentence: &str| {
+        let ends = sentence.char_indices().map(|(start, it)| start + it.len_utf8());
+        ends.take_while(|end| words.contains(&sentence[..*end])).last().unwrap_or_default()
+    };
+    let best = caption.split(" / ").max_by_key(|it| found_len(it))?;
+    (found_len(best) >= PREFIX_CHARS.min(best.len())).then(|| best.to_owned())
 }
 
 /// A window with three to nine servers, and with some of these settings.
