@@ -116,7 +116,10 @@ fn a_play_that_exceeds_its_budget_is_not_handed_out() {
 
 #[test]
 fn a_saved_run_that_is_too_large_for_a_play_can_be_run_and_searched() {
-    let writes = format!("submit key={}\ntick 3\n", "v".repeat(60_000)).repeat(20);
+    // The values differ, so that the result of the search cannot be shortened with `repeat`.
+    let write =
+        |letter: char| format!("submit key={}\ntick 3\n", letter.to_string().repeat(60_000));
+    let writes = ('a'..='t').map(write).collect::<String>();
     let many_statements = "repeat 60000: reset counters\n".repeat(2);
     for body in [writes, many_statements] {
         let play = format!("cluster 3\nelect s1\ntick 5\n{body}");
@@ -125,6 +128,12 @@ fn a_saved_run_that_is_too_large_for_a_play_can_be_run_and_searched() {
             for command in [&["run", "-"][..], &["find", "leader s1", "-"]] {
                 let output = crate::support::cli::run_with(command, text.as_bytes());
                 assert_eq!(output.code == 0, is_accepted, "{command:?}: {}", output.err);
+                if is_accepted && command[0] == "find" {
+                    assert_eq!(
+                        crate::support::cli::run_with(&["run", "-"], output.out.as_bytes()).code,
+                        0
+                    );
+                }
             }
         }
     }

@@ -21,7 +21,9 @@ use crate::sim::play::log_literal::LogLiteral;
 use crate::sim::play::names::is_mark;
 use crate::sim::play::print::{minimal_header_lines, saved_header};
 use crate::sim::play::run::Run;
-use crate::sim::play::statement::{Instruction, STATEMENTS_MAX, TEXT_BYTES_MAX};
+use crate::sim::play::statement::{
+    FOUND_RUN_PREFIX, Instruction, STATEMENTS_MAX, TEXT_BYTES_MAX, text_bytes_max,
+};
 use crate::sim::play::verbs::{fits_header, instruction_text};
 use thiserror::Error;
 
@@ -30,8 +32,6 @@ pub use super::shell::{in_shell_quotes, shell_word};
 pub use crate::session::old_names::saved_saving::*;
 
 pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
-/// The first bytes of a run that a search or a test found.
-pub(in crate::session) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
 const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
 /// The longest command that is offered, in bytes. Longer ones are impractical to paste into a shell or a chat.
@@ -235,7 +235,7 @@ fn with_expectations(
         text.push('\n');
         write_expectations(&mut text, expected_later);
     }
-    if text.len() > TEXT_BYTES_MAX {
+    if text.len() > text_bytes_max(text.as_bytes()) {
         return Err(SaveError::TooLong(text.len()));
     }
     Ok(text)

@@ -9,10 +9,11 @@ use crate::raft::ids::Tick;
 use crate::raft::text::starts_with_words;
 use crate::session::feed::Feed;
 use crate::session::milestones::Milestone;
-use crate::session::saved::saving::{FOUND_RUN_PREFIX, SAVED_RUN_PREFIX};
+use crate::session::saved::saving::SAVED_RUN_PREFIX;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{ClusterEvent, EventId};
 use crate::sim::history::{History, Moment, Remark, TravelError};
+use crate::sim::play::statement::FOUND_RUN_PREFIX;
 use std::sync::Arc;
 
 /// Whether this is the text of a saved run, or of one that a search or a test found.

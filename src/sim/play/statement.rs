@@ -24,6 +24,8 @@ pub const STATEMENTS_MAX: usize = 100_000;
 pub const REPEATED_BYTES_MAX: usize = 64 << 20;
 /// The first bytes of a session.
 pub(crate) const SESSION_MAGIC: &str = "# Written by granary-tui while it was done.";
+/// The first bytes of a run that a search or a test found.
+pub(crate) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
 /// The maximum size of a session that is read as a play. A run is saved as a session if it is too long for a play.
 const SESSION_BYTES_MAX: usize = 64 << 20;
 /// The maximum number of statements in such a session.
@@ -302,8 +304,13 @@ impl Instruction {
     }
 }
 
-/// The maximum size of a text that begins with these bytes. It is larger for a session than for any other play.
+/// Whether a text has the limits of a session. A search can start from a session, and repeats it in its result.
+pub(super) fn has_session_limits(start: &[u8]) -> bool {
+    [SESSION_MAGIC, FOUND_RUN_PREFIX].iter().any(|prefix| start.starts_with(prefix.as_bytes()))
+}
+
+/// The maximum size of a text that begins with these bytes.
 #[doc(hidden)]
 pub fn text_bytes_max(start: &[u8]) -> usize {
-    if start.starts_with(SESSION_MAGIC.as_bytes()) { SESSION_BYTES_MAX } else { TEXT_BYTES_MAX }
+    if has_session_limits(start) { SESSION_BYTES_MAX } else { TEXT_BYTES_MAX }
 }

@@ -24,7 +24,7 @@ use super::lesson;
 use super::names::NamesInUse;
 use super::parse_error::ParseError;
 use super::statement::{
-    Play, SESSION_MAGIC, SESSION_STATEMENTS_MAX, SourcePosition, Statement, text_bytes_max,
+    Play, SESSION_STATEMENTS_MAX, SourcePosition, Statement, has_session_limits, text_bytes_max,
 };
 use super::token::{Symbol, Token, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
@@ -82,7 +82,7 @@ fn read_play(
 ) -> Result<Play, ParseError> {
     let (mut header, body) = read_header(&tokens.list, outline, defaults)?;
     let mut expander = Expander::new(&tokens.list, header.scope());
-    if text.starts_with(SESSION_MAGIC) {
+    if has_session_limits(text.as_bytes()) {
         expander.statements_max = SESSION_STATEMENTS_MAX;
     }
     let statements = read_statements(expander, body, outline.is_complete(), bytes_read)?;
