@@ -29,6 +29,9 @@ pub struct MemoryFull {
     pub bytes: u64,
 }
 
+/// The most steps of a play that are run just to save them. The window does not respond meanwhile.
+const UNPLAYED_STEPS_MAX: usize = 200_000;
+
 impl Simulation {
     /// Whether the user is in the past: later steps of this path are known.
     pub fn is_in_past(&self) -> bool {
@@ -113,7 +116,8 @@ impl Simulation {
             && self.story.current_play_moment().branch == self.history.here().branch
     }
 
-    /// A copy that has gone through all that lies ahead. Returns `None` if nothing does.
+    /// A copy that has gone through what lies ahead. Returns `None` if nothing does. The copy stops before the rest of a
+    /// play if that fails, goes back or takes too long.
     pub(crate) fn copy_at_end_of_branch(&self) -> Result<Option<Self>, TravelError> {
         let (here, end) = (self.history.here(), self.end_of_path_ahead());
         if end.steps == here.steps && !self.has_own_play_ahead() {
@@ -124,10 +128,9 @@ impl Simulation {
         if copy.has_own_play_ahead() {
             let mut finished = copy.clone();
             finished.open_at(At::End);
-            // If a statement fails, the steps before it are still worth keeping.
-            let _ = finished.finish_opening();
+            let has_finished = finished.continue_opening(UNPLAYED_STEPS_MAX) == Some(Ok(()));
             // A play that goes back ends on another branch.
-            if finished.history.has_passed(end) {
+            if has_finished && finished.history.has_passed(end) {
                 copy = finished;
             }
         }

@@ -191,8 +191,8 @@ fn a_run_has_the_same_slides_live_saved_and_as_a_session() {
     for words in ["Mine", "delete"] {
         assert!(live.iter().any(|text| text.contains(words)), "{words}: {live:#?}");
     }
-    let last_event = live.iter().rfind(|text| *text != "This is how the run ended.");
-    assert!(last_event.is_some_and(|text| text.contains("s5 crashes")), "{live:#?}");
+    let [.., crash, ending] = &live[..] else { panic!("{live:#?}") };
+    assert!(crash.contains("s5 crashes") && ending == "This is how the run ended.", "{live:#?}");
 
     let play = save(&mut window, "demo.play");
     for options in [&[][..], &["--at", "end"]] {

@@ -338,7 +338,7 @@ fn it_follows_an_election_to_its_end() {
         3,
         "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3; tick 2",
     )
-    .sees("As things stand, s3 cannot get enough votes to win term 2.");
+    .sees("As things stand, s3 cannot win term 2. A new election needs a timer");
 }
 
 #[test]

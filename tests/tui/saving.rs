@@ -254,3 +254,17 @@ fn overwriting_a_saved_run_with_an_experiment_needs_a_clear_warning() {
     window.app.saved("demo.play", Err(ExportError::Exists));
     window.sees("lacks the rest");
 }
+
+#[test]
+fn saving_warns_if_the_rest_of_a_play_cannot_be_run() {
+    for rest in ["expect leader s3", "load 1; tick 900000", "back early; elect s3"] {
+        let play = format!(
+            "cluster 3; mark early; elect s2; tick 9; note \"One.\"; {rest}; note \"Two.\""
+        );
+        let mut window = TestWindow::playing(&play);
+        assert!(!save_demo(window.keys("n")).contains("Two."), "{rest}");
+        window.sees("without the part of the play that has not run");
+        window.app.saved("demo.play", Err(ExportError::Exists));
+        window.sees("lacks the rest");
+    }
+}

@@ -160,23 +160,33 @@ pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveEr
     }
 }
 
-/// Like [`saved_text`], but includes what lies ahead. Also returns the current tick if the play goes on beyond it.
+/// How far the text of a saved run reaches.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct SavedExtent {
+    /// The current tick, if the text goes on beyond the current moment.
+    pub(crate) from_tick: Option<Tick>,
+    /// Whether the text lacks the rest of the user's play, which could not be run.
+    pub(crate) lacks_rest: bool,
+}
+
+/// Like [`saved_text`], but includes what lies ahead.
 pub(crate) fn branch_text(
     simulation: &Simulation,
     title: &str,
-) -> Result<(String, Option<Tick>), SaveError> {
-    let Some(at_end) = simulation.copy_at_end_of_branch()? else {
-        return Ok((saved_text(simulation, title)?, None));
+) -> Result<(String, SavedExtent), SaveError> {
+    let copy = simulation.copy_at_end_of_branch()?;
+    let at_end = copy.as_ref().unwrap_or(simulation);
+    let goes_on = at_end.history().here().steps > simulation.history().here().steps;
+    let extent = SavedExtent {
+        from_tick: goes_on.then(|| simulation.view().now()),
+        lacks_rest: at_end.has_own_play_ahead(),
     };
-    match play_text(&at_end, title) {
-        // A session has all branches, and resumes at the current moment.
+    match play_text(at_end, title) {
+        // A session has the play and all branches, and resumes at the current moment.
         Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => {
-            Ok((whole_text(simulation), None))
+            Ok((whole_text(simulation), SavedExtent::default()))
         }
-        text => {
-            let goes_on = at_end.history().here().steps > simulation.history().here().steps;
-            Ok((text?, goes_on.then(|| simulation.view().now())))
-        }
+        text => Ok((text?, extent)),
     }
 }
 

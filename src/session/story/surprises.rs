@@ -217,7 +217,7 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
     if !facts.has_no_quorum() || view.nodes().any(|node| may_still_win(facts, node)) {
         return None;
     }
-    let running = facts.servers_where(|node| node.is_up() && !node.is_paused());
+    let running = facts.servers_where(NodeView::is_running);
     let remedy = if reach.of(running).is_enough() {
         // `heal` does not end a loss.
         facts.has_cut_link().then_some(Remedy::Heal)
@@ -283,7 +283,7 @@ fn endless_elections(facts: &Facts<'_>) -> Option<String> {
     if facts.leader.is_some() {
         return None;
     }
-    let running = view.nodes().filter(|node| node.is_up() && !node.is_paused());
+    let running = view.nodes().filter(|node| node.is_running());
     let timeouts: Vec<_> = running.map(NodeView::forced_timeout).collect();
     if timeouts.len() >= 2
         && let Some(first) = timeouts[0]

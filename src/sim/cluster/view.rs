@@ -233,6 +233,11 @@ impl<'a> NodeView<'a> {
         self.member.running().is_some_and(|running| running.paused)
     }
 
+    /// Whether it is up, and not paused.
+    pub(crate) fn is_running(self) -> bool {
+        self.is_up() && !self.is_paused()
+    }
+
     /// The Raft state machine, if the node is up.
     pub fn raft(self) -> Option<&'a RaftNode> {
         self.member.raft()

@@ -39,7 +39,7 @@ pub(crate) struct Rest {
 impl Rest {
     pub(crate) fn of(view: ClusterView<'_>) -> Option<Self> {
         let mut leaders =
-            view.nodes().filter(|it| is_running(*it) && it.role() == Some(Role::Leader));
+            view.nodes().filter(|it| it.is_running() && it.role() == Some(Role::Leader));
         leaders.find_map(|leader| Self::under(view, leader))
     }
 
@@ -52,7 +52,7 @@ impl Rest {
         }
         let mut servers = NodeSet::from_iter([id]);
         for node in view.nodes().filter(|it| it.id() != id && leader.progress(it.id()).is_some()) {
-            let is_reached = is_running(node)
+            let is_reached = node.is_running()
                 && delivers(view, id, node.id(), MessageKind::Append)
                 && delivers(view, id, node.id(), MessageKind::Heartbeat)
                 && delivers(view, node.id(), id, MessageKind::AppendReply);
@@ -128,7 +128,7 @@ impl Conflict {
             _ => return None,
         };
         view.message_in_flight(number)?;
-        let is_reached = is_running(follower) && delivers(view, leader.id(), to, brief.kind());
+        let is_reached = follower.is_running() && delivers(view, leader.id(), to, brief.kind());
         if !is_reached || !is_wanted(leader.id(), term, to) {
             return None;
         }
@@ -194,16 +194,12 @@ fn may_gain_vote(view: ClusterView<'_>, candidate: NodeView<'_>) -> bool {
     let may_grant = |voter: NodeView<'_>| {
         let state = voter.hard_state();
         (state.term < term || (state.term == term && state.vote.is_none_or(|it| it == id)))
-            && is_running(voter)
+            && voter.is_running()
             && delivers(view, id, voter.id(), MessageKind::Vote)
             && delivers(view, voter.id(), id, MessageKind::VoteReply)
     };
     is_about_to_ask(candidate)
         || voters_to_ask_again(candidate).iter().filter_map(|it| view.node(it)).any(may_grant)
-}
-
-fn is_running(node: NodeView<'_>) -> bool {
-    node.is_up() && !node.is_paused()
 }
 
 fn has_entry(node: NodeView<'_>, entry: LogPosition) -> bool {

@@ -172,7 +172,7 @@ impl Reach {
             Some(raft) if !raft.members().voters.is_empty() => raft.tally(NodeSet::EMPTY),
             _ => authority,
         });
-        let running = || view.nodes().filter(|node| node.is_up() && !node.is_paused());
+        let running = || view.nodes().filter(|node| node.is_running());
         let mut reach = Self {
             delivers_to,
             uncut_to,

@@ -221,7 +221,7 @@ impl Moves {
         let isolated = view.network().isolated();
         match kind {
             MoveKind::Elect => add_nodes(&|node| {
-                is_running(node)
+                node.is_running()
                     && !is_running_leader(node)
                     && node.hard_state().term.0 < self.bounds.terms
             }),
@@ -233,12 +233,12 @@ impl Moves {
             MoveKind::Heartbeat | MoveKind::ReadStore => add_nodes(&is_running_leader),
             MoveKind::Snapshot => {
                 add_nodes(&|node| {
-                    is_running(node) && node.applied_index() > node.log().base().index
+                    node.is_running() && node.applied_index() > node.log().base().index
                 });
             }
             MoveKind::Isolate => add_nodes(&|node| !isolated.contains(node.id())),
             MoveKind::Resume => add_nodes(&NodeView::is_paused),
-            MoveKind::Sync => add_nodes(&|node| is_running(node) && node.saves_pending() > 0),
+            MoveKind::Sync => add_nodes(&|node| node.is_running() && node.saves_pending() > 0),
             MoveKind::Crash => add_nodes(&NodeView::is_up),
             MoveKind::Restart => add_nodes(&|node| !node.is_up() && node.damage().is_none()),
             MoveKind::Learner | MoveKind::Promote | MoveKind::Add | MoveKind::Remove => {
@@ -287,12 +287,8 @@ fn change_candidates(kind: MoveKind, view: ClusterView<'_>, entries_max: u64) ->
     }
 }
 
-fn is_running(node: NodeView<'_>) -> bool {
-    node.is_up() && !node.is_paused()
-}
-
 fn is_running_leader(node: NodeView<'_>) -> bool {
-    is_running(node) && node.role() == Some(Role::Leader)
+    node.is_running() && node.role() == Some(Role::Leader)
 }
 
 /// The messages in flight, without duplicates.

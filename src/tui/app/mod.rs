@@ -77,8 +77,8 @@ impl App {
         let current = Run { simulation: self.simulation, ui: self.ui };
         let runs = self.left_runs.into_iter().chain(self.earlier_runs).chain([current]);
         runs.map(|Run { simulation, ui }| {
-            let is_saved =
-                ui.saved_at == Some(simulation.history().here()) && ui.saved_from_tick.is_none();
+            let is_saved = ui.saved_at == Some(simulation.history().here())
+                && ui.saved_extent.from_tick.is_none();
             let file_name = if is_saved { ui.saved_as } else { None };
             (simulation, file_name)
         })

@@ -16,9 +16,10 @@ use super::rpc::RpcReports;
 use super::scene::SceneState;
 use super::status::{StatusDetails, StatusLine};
 use super::{AlarmDetails, DiagramChoice, LogSpace, Medium, Pane, PendingHandIn, released};
-use crate::raft::ids::{NodeId, Term, Tick};
+use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
 use crate::session::course::results::ProblemResult;
+use crate::session::saved::saving::SavedExtent;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -194,8 +195,8 @@ pub struct Ui {
     pub saved_as: Option<String>,
     /// The moment that the file `saved_as` restores.
     pub saved_at: Option<Moment>,
-    /// The tick that was on screen when the last play was saved, if that play goes on beyond it.
-    pub(crate) saved_from_tick: Option<Tick>,
+    /// How far the play that was last saved reaches.
+    pub(crate) saved_extent: SavedExtent,
     pub(crate) hand_in: Option<PendingHandIn>,
     /// The number of runs that were set aside to open another, and that the user can return to.
     pub earlier_runs: usize,
@@ -252,7 +253,7 @@ impl Default for Ui {
             menu_pause: MenuPause::default(),
             saved_as: None,
             saved_at: None,
-            saved_from_tick: None,
+            saved_extent: SavedExtent::default(),
             hand_in: None,
             earlier_runs: 0,
             left_runs: 0,

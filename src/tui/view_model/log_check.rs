@@ -496,7 +496,7 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
     }
     if view.shows().next_check {
         for (follower, flight) in next_arrivals {
-            let is_up = view.cluster.node(follower).is_some_and(|it| it.is_up() && !it.is_paused());
+            let is_up = view.cluster.node(follower).is_some_and(NodeView::is_running);
             if let Some(check) = check_of_append(view, leader, flight).filter(|_| is_up) {
                 checks.entry(follower).or_insert(check);
             }

@@ -110,7 +110,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("The vote is split: as things stand, no candidate can win term N", |m, n| {
         m.is_lost_without_absent_voters(|s| s.term() == n[0])
     }),
-    ("As things stand, sN cannot get enough votes to win term N", |m, n| {
+    ("As things stand, sN cannot win term N", |m, n| {
         let (term, candidates) = n.split_last().expect("a term");
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
             && m.is_lost_without_absent_voters(|s| candidates.contains(&s.id) && s.term() == *term)

@@ -160,7 +160,9 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
     TestWindow::of(5)
         .keys(keys)
         .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
-        .sees("steps down as leader because s2 sent a higher term");
+        .sees("steps down as leader because s2 sent a higher term")
+        .keys("/ rejects Enter n")
+        .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
     let mut window = pipelined_after(5, "");
     window.keys(keys);
     window.sees("without an answer s1 rejects s3's append: it has no #4");

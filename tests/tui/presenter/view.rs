@@ -52,6 +52,7 @@ fn the_presenter_view_suggests_a_larger_font_once_and_hides_the_keys() {
     window.keys("space space").sees("★ s1 leads term 1").misses("crash").misses("newest last");
     window
         .sees("have committed")
+        .sees("s1 leads, and every follower")
         .keys("V")
         .sees("x crash")
         .keys("V")

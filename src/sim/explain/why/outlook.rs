@@ -99,7 +99,7 @@ pub(super) fn add_election_obstacles(cx: &AnswerContext<'_>, answer: &mut Answer
         answer.add_rule_reason(RuleName::TimerResetEarned, text);
     }
     let candidate = stall.map_or_else(|| facts.best_reach().server(), |stall| stall.candidate);
-    for node in facts.view.nodes().filter(|node| node.is_up() && !node.is_paused()) {
+    for node in facts.view.nodes().filter(|node| node.is_running()) {
         let id = node.id();
         if !node.syncs() {
             answer.add_reason(format!("{id}'s disk does not sync"));

@@ -112,6 +112,6 @@ impl Replayer {
     }
 
     fn is_running(&self, id: NodeId) -> bool {
-        self.node(id).is_ok_and(|node| node.is_up() && !node.is_paused())
+        self.node(id).is_ok_and(NodeView::is_running)
     }
 }

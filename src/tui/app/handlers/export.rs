@@ -116,9 +116,9 @@ impl App {
             }
             app.slides(slides::DEFAULT_SIZE, ends_here)?
         } else {
-            let (text, tick) = branch_text(&self.simulation, file_name::title(&name))
+            let (text, extent) = branch_text(&self.simulation, file_name::title(&name))
                 .map_err(|error| error.to_string())?;
-            self.ui.saved_from_tick = tick;
+            self.ui.saved_extent = extent;
             text
         };
         let overwrite = self.ui.is_overwrite_confirmed(&name);
@@ -142,12 +142,10 @@ impl App {
                 }
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
-            Err(ExportError::Exists)
-                if self.simulation.saved_run().is_some_and(|run| run.is_cut_short()) =>
-            {
+            Err(ExportError::Exists) if self.lacks_rest_of_open_file(name) => {
                 self.ask_to_overwrite(
                     name,
-                    "already exists, and this branch lacks the rest of the saved run",
+                    "already exists, and this run lacks the rest of the open play",
                 );
             }
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
@@ -157,6 +155,12 @@ impl App {
                     .fail(format!("cannot write {name}: {error}; you can type another path"));
             }
         }
+    }
+
+    /// Whether the play that is being saved leaves out steps of the open one.
+    fn lacks_rest_of_open_file(&self, name: &str) -> bool {
+        let has_left_replay = self.simulation.saved_run().is_some_and(|run| run.is_cut_short());
+        name.ends_with(PLAY_EXTENSION) && (has_left_replay || self.ui.saved_extent.lacks_rest)
     }
 
     /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
@@ -176,12 +180,14 @@ impl App {
 
     /// The status line after a run has been saved as a play.
     fn saved_play_text(&self, name: &str) -> String {
-        let command = match self.ui.saved_from_tick {
+        let command = match self.ui.saved_extent.from_tick {
             Some(tick) => open_at_tick(name, tick),
             None => open_at_end(name),
         };
         if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
             format!("saved {name}, but it is not a hand-in: press n to reach the task")
+        } else if self.ui.saved_extent.lacks_rest {
+            format!("saved as {name}, but without the part of the play that has not run yet")
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
         } else if self.simulation.history().tree().branch_count() > 1 {

@@ -92,10 +92,9 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let binding = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?;
     if binding.is(BindingId::Tick) && view.simulation.repeated_action().is_some() {
-        // The key alone would repeat that action. The typed statement does not.
+        // The key alone would repeat that action.
         let fork = view.keymap.binding(BindingId::Fork);
-        let can_fork = (fork.refusal)(view).is_none();
-        return can_fork.then(|| words::key_sequence([fork.shown(), binding.shown()]));
+        return Some(words::key_sequence([fork.shown(), binding.shown()]));
     }
     match server_to_select(&words, view) {
         None => Some(binding.shown()),

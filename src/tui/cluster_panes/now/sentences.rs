@@ -74,15 +74,15 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
             let split = format!("The vote is split: {no_one} can win term {term}.");
             one_or_two_sentences(needs_timeout, split, NEEDS_TIMEOUT)
         }
-        Situation::Defeat { candidates, term, absent, needs_timeout } => one_or_two_sentences(
-            needs_timeout,
-            format!(
-                "{}{} cannot get enough votes to win term {term}.",
-                if absent.is_empty() { "" } else { "As things stand, " },
-                joined(candidates)
-            ),
-            NEEDS_TIMEOUT,
-        ),
+        Situation::Defeat { candidates, term, absent, needs_timeout } => {
+            let candidates = joined(candidates);
+            let defeat = if absent.is_empty() {
+                format!("{candidates} cannot get enough votes to win term {term}.")
+            } else {
+                format!("As things stand, {candidates} cannot win term {term}.")
+            };
+            one_or_two_sentences(needs_timeout, defeat, NEEDS_TIMEOUT)
+        }
         Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
