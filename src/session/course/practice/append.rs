@@ -1,7 +1,7 @@
 //! The second question: does a follower accept an `AppendEntries`, and what is its log or its `commitIndex` afterwards?
 
 use super::arrival::{self, Arrival, MessageTerm};
-use super::choices::{Choices, Mistake};
+use super::choices::{Choices, Lesson, Mistake};
 use super::draft::{Draft, Replication};
 use super::logs::{prefix, term_list};
 use super::random::{pick, weighted};
@@ -12,9 +12,6 @@ use crate::sim::explain::logs::LogTree;
 
 /// A choice with a longer log would not fit on one line.
 const CHOICE_ENTRIES_MAX: usize = 12;
-const REPAIR_LESSON: &str = "log-conflict-repair";
-const COMMIT_LESSON: &str = "when-is-a-write-done";
-const LATE_LESSON: &str = "late-messages";
 
 #[derive(Clone, Copy)]
 pub(super) struct Plan {
@@ -293,19 +290,19 @@ fn effect_on_commit(arrival: &Arrival) -> String {
 fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
     let message = arrival.message();
     let (name, lesson) = if plan.effect == Effect::RejectedForTerm {
-        ("replies without comparing terms", LATE_LESSON)
+        ("replies without comparing terms", Lesson::LateMessages)
     } else if !arrival.is_accepted() {
-        ("replies without checking the log", REPAIR_LESSON)
+        ("replies without checking the log", Lesson::Repair)
     } else if plan.term == MessageTerm::Higher {
         let refutation =
             format!("A message is not rejected for having a higher term. {}", verdict(arrival));
-        return Some(Mistake::new("rejects a higher term", "a-higher-term", refutation));
+        return Some(Mistake::new("rejects a higher term", Lesson::HigherTerm, refutation));
     } else if arrival.old_last() > message.prev.index {
-        ("expects the log to end at prevLogIndex", REPAIR_LESSON)
+        ("expects the log to end at prevLogIndex", Lesson::Repair)
     } else if plan.asks_for_commit && message.leader_commit > arrival.old_last() {
-        ("rejects a leaderCommit beyond the log", LATE_LESSON)
+        ("rejects a leaderCommit beyond the log", Lesson::LateMessages)
     } else if message.prev.term != arrival.term() {
-        ("confuses prevLogTerm with the message's term", REPAIR_LESSON)
+        ("confuses prevLogTerm with the message's term", Lesson::Repair)
     } else {
         return None;
     };
@@ -327,25 +324,25 @@ fn wrong_logs(arrival: &Arrival) -> Vec<(String, Mistake)> {
     let mut logs = Vec::new();
     if arrival.is_accepted() {
         let has_conflict = !new.starts_with(&old);
-        let lesson = if has_conflict { REPAIR_LESSON } else { LATE_LESSON };
+        let lesson = if has_conflict { Lesson::Repair } else { Lesson::LateMessages };
         logs.push(([&old[..], &sent].concat(), "adds every entry at the end", lesson));
         if has_conflict {
-            logs.push((old, "keeps a conflicting log", REPAIR_LESSON));
+            logs.push((old, "keeps a conflicting log", Lesson::Repair));
         } else {
-            logs.push((cut, "cuts the log where the message ends", LATE_LESSON));
+            logs.push((cut, "cuts the log where the message ends", Lesson::LateMessages));
             if arrival.message().leader_commit <= arrival.old_last() {
-                logs.push((old, "stores only committed entries", COMMIT_LESSON));
+                logs.push((old, "stores only committed entries", Lesson::Commit));
             }
         }
     } else {
         if !old.starts_with(&cut) {
-            logs.push((cut, "stores the entries before the check", REPAIR_LESSON));
+            logs.push((cut, "stores the entries before the check", Lesson::Repair));
         }
         if !arrival.does_prev_match() {
             logs.push((
                 prefix(&old, prev.prev()).to_vec(),
                 "deletes the mismatched entries",
-                REPAIR_LESSON,
+                Lesson::Repair,
             ));
         }
     }
@@ -376,17 +373,17 @@ fn wrong_commits(arrival: &Arrival) -> Vec<(String, Mistake)> {
     let (values, refutation) = if arrival.is_accepted() {
         // Forgetting the minimum is the most common mistake, so it is offered whenever it makes a difference.
         let values = if leader_commit > covered {
-            vec![(leader_commit, "copies leaderCommit", LATE_LESSON)]
+            vec![(leader_commit, "copies leaderCommit", Lesson::LateMessages)]
         } else {
             vec![
-                (covered.max(old), "commits all that the message brings", COMMIT_LESSON),
-                (old, "ignores leaderCommit", COMMIT_LESSON),
+                (covered.max(old), "commits all that the message brings", Lesson::Commit),
+                (old, "ignores leaderCommit", Lesson::Commit),
             ]
         };
         (values, effect_on_commit(arrival))
     } else {
         let value = leader_commit.min(covered).max(old);
-        let values = vec![(value, "commits before the check", LATE_LESSON)];
+        let values = vec![(value, "commits before the check", Lesson::LateMessages)];
         (values, "A rejected message commits nothing".to_owned())
     };
     let values = values.into_iter();

@@ -8,33 +8,57 @@ use crate::session::course::shipped::lesson_number;
 /// How many wrong choices a question has, unless its answer is yes or no.
 pub(super) const WRONG_CHOICES: usize = 3;
 
+/// A lesson that explains a mistake.
+#[derive(Clone, Copy)]
+pub(super) enum Lesson {
+    Commit,
+    Figure7,
+    Figure8,
+    HigherTerm,
+    LateMessages,
+    Repair,
+    SplitVote,
+    WhoMayWin,
+}
+
+impl Lesson {
+    fn number(self) -> usize {
+        let name = match self {
+            Self::Commit => "lessons/when-is-a-write-done",
+            Self::Figure7 => "lessons/figure-7",
+            Self::Figure8 => "lessons/figure-8",
+            Self::HigherTerm => "lessons/a-higher-term",
+            Self::LateMessages => "lessons/late-messages",
+            Self::Repair => "lessons/log-conflict-repair",
+            Self::SplitVote => "lessons/nobody-wins",
+            Self::WhoMayWin => "lessons/who-may-win",
+        };
+        lesson_number(name).expect("the lesson exists")
+    }
+}
+
 /// An error in a student's reasoning.
 #[derive(Clone)]
 pub(super) struct Mistake {
     /// Completes a sentence that begins with "That".
     name: &'static str,
-    /// The name of the lesson that explains it, without its folder.
-    lesson: &'static str,
+    lesson: Lesson,
     /// The facts of this question that refute it, without a final full stop.
     refutation: String,
 }
 
 impl Mistake {
-    pub(super) fn new(name: &'static str, lesson: &'static str, refutation: String) -> Self {
+    pub(super) fn new(name: &'static str, lesson: Lesson, refutation: String) -> Self {
         Self { name, lesson, refutation }
-    }
-
-    fn lesson_number(&self) -> usize {
-        lesson_number(&format!("lessons/{}", self.lesson)).expect("the lesson exists")
     }
 
     /// The first sentence can stand alone, for a page that has no room for more.
     fn reply(&self) -> String {
-        format!("That {} (lesson {}). {}.", self.name, self.lesson_number(), self.refutation)
+        format!("That {} (lesson {}). {}.", self.name, self.lesson.number(), self.refutation)
     }
 
     fn reply_with(&self, other: &Self) -> String {
-        let lessons = match (self.lesson_number(), other.lesson_number()) {
+        let lessons = match (self.lesson.number(), other.lesson.number()) {
             (first, second) if first == second => format!("lesson {first}"),
             (first, second) => format!("lessons {first} and {second}"),
         };

@@ -1,6 +1,6 @@
 //! The fourth question: given the values of `matchIndex`, what is the leader's `commitIndex` after a reply?
 
-use super::choices::{Choices, Mistake, WRONG_CHOICES};
+use super::choices::{Choices, Lesson, Mistake, WRONG_CHOICES};
 use super::draft::{Draft, Replication};
 use super::random::{pick, shuffled, weighted};
 use crate::raft::ids::{Index, NodeId};
@@ -8,10 +8,6 @@ use crate::raft::node::{Rules, Tally};
 use crate::raft::rng::SeededRng;
 use crate::raft::text::join_with;
 use std::collections::BTreeSet;
-
-const COPIES_LESSON: &str = "when-is-a-write-done";
-const INDEX_LESSON: &str = "log-conflict-repair";
-const TERM_LESSON: &str = "figure-8";
 
 /// The most entries that the leader appends. With more, the logs would not fit 80 columns.
 const WRITES_MAX: u64 = 5;
@@ -183,7 +179,7 @@ impl Reply {
 
     /// The values that mistakes lead to, each with the mistake's name and lesson. The most common mistakes come first. Some
     /// values may be equal, or right.
-    fn mistaken_values(&self) -> Vec<(Index, &'static str, &'static str)> {
+    fn mistaken_values(&self) -> Vec<(Index, &'static str, Lesson)> {
         let old = self.old_commit();
         let majority = self.copies_needed();
         let on_majority = self.highest_with(majority);
@@ -192,23 +188,27 @@ impl Reply {
         let last_inherited = self.after.server(self.leader).log().first_of_run(last).prev();
         let on_all = self.highest_with(self.after.view().node_count());
         vec![
-            (old.max(on_majority), "commits an old entry by counting its copies", TERM_LESSON),
+            (old.max(on_majority), "commits an old entry by counting its copies", Lesson::Figure8),
             (
                 committing(self.highest_with(majority + 1)),
                 "forgets the leader's own copy",
-                COPIES_LESSON,
+                Lesson::Commit,
             ),
-            (self.acknowledged(), "copies the index in the reply", COPIES_LESSON),
-            (committing(self.highest_with(2)), "lets one follower's copy suffice", COPIES_LESSON),
-            (on_all, "commits what all servers have", COPIES_LESSON),
-            (last, "commits all that the leader has", COPIES_LESSON),
+            (self.acknowledged(), "copies the index in the reply", Lesson::Commit),
+            (committing(self.highest_with(2)), "lets one follower's copy suffice", Lesson::Commit),
+            (on_all, "commits what all servers have", Lesson::Commit),
+            (last, "commits all that the leader has", Lesson::Commit),
             (
                 committing(on_majority.next()),
                 "counts one entry beyond each matchIndex",
-                INDEX_LESSON,
+                Lesson::Repair,
             ),
-            (committing(on_majority.prev()), "confuses matchIndex with nextIndex", INDEX_LESSON),
-            (old.max(last_inherited), "commits just the entries from earlier terms", TERM_LESSON),
+            (committing(on_majority.prev()), "confuses matchIndex with nextIndex", Lesson::Repair),
+            (
+                old.max(last_inherited),
+                "commits just the entries from earlier terms",
+                Lesson::Figure8,
+            ),
         ]
     }
 
@@ -255,7 +255,7 @@ impl Reply {
         (wrong.len() == WRONG_CHOICES).then(|| Choices::new(&choice(right), wrong))
     }
 
-    fn mistake(&self, value: Index, name: &'static str, lesson: &'static str) -> Mistake {
+    fn mistake(&self, value: Index, name: &'static str, lesson: Lesson) -> Mistake {
         let leader = self.leader;
         let (old, right) = (self.old_commit(), self.new_commit());
         let refutation = if value < old {
@@ -269,7 +269,7 @@ impl Reply {
             let own = self.after.term(leader);
             let refutation =
                 format!("{leader}'s #{value} is from term {term}, but {leader} leads term {own}");
-            return Mistake::new(name, TERM_LESSON, refutation);
+            return Mistake::new(name, Lesson::Figure8, refutation);
         };
         Mistake::new(name, lesson, refutation)
     }

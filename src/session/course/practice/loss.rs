@@ -1,6 +1,6 @@
 //! The fifth question: can an entry that is on a majority still be lost?
 
-use super::choices::{Choices, Mistake};
+use super::choices::{Choices, Lesson, Mistake};
 use super::draft::Draft;
 use super::logs::term_list;
 use super::random::{pick, weighted};
@@ -152,13 +152,19 @@ impl Case {
         let end = format!("#{} from term {}", tree.log(rival).index, tree.log(rival).term);
         if self.guard.is_none() {
             let refutation = format!("{rival} lacked it and could win: its log ended at {end}");
-            let mistake =
-                Mistake::new("assumes that an entry on a majority is safe", "figure-8", refutation);
+            let mistake = Mistake::new(
+                "assumes that an entry on a majority is safe",
+                Lesson::Figure8,
+                refutation,
+            );
             return Choices::new(CAN_BE_LOST, [(IS_SAFE.to_owned(), mistake)]);
         }
         let refutation = format!("The best log without it ends at {end}, and cannot win");
-        let mistake =
-            Mistake::new("assumes that any server can become leader", "who-may-win", refutation);
+        let mistake = Mistake::new(
+            "assumes that any server can become leader",
+            Lesson::WhoMayWin,
+            refutation,
+        );
         Choices::new(IS_SAFE, [(CAN_BE_LOST.to_owned(), mistake)])
     }
 

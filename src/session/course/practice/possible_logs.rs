@@ -3,7 +3,7 @@
 //! A play cannot start from impossible logs, so the logs in question are the choices. All of them are drawn in the same
 //! way, and the wrong ones are those that look most like the right one.
 
-use super::choices::{Choices, Mistake, WRONG_CHOICES};
+use super::choices::{Choices, Lesson, Mistake, WRONG_CHOICES};
 use super::draft::Draft;
 use super::logs::{ENTRIES_MAX, last_shared, prefix, term_list};
 use super::random::{pick, shuffled};
@@ -125,11 +125,8 @@ impl Flaw {
                 ),
             ),
         };
-        let lesson = if matches!(self, Self::BeginsTwice { .. }) {
-            "figure-7"
-        } else {
-            "log-conflict-repair"
-        };
+        let lesson =
+            if matches!(self, Self::BeginsTwice { .. }) { Lesson::Figure7 } else { Lesson::Repair };
         Mistake::new(name, lesson, refutation)
     }
 }

@@ -1,6 +1,6 @@
 //! The third question: how often does a follower reject a new leader, and what does it delete?
 
-use super::choices::{Choices, Mistake};
+use super::choices::{Choices, Lesson, Mistake};
 use super::draft::{Draft, Replication};
 use super::logs::{last_shared, term_list};
 use super::random::{shuffled, weighted};
@@ -138,35 +138,14 @@ impl Repair {
         let refutation = format!(
             "{leader} begins with prevLogIndex {leader_last}, its own last index, and {follower} accepts prevLogIndex {shared}"
         );
-        let mistake = |name| Mistake::new(name, "log-conflict-repair", refutation.clone());
+        let mistake = |name| Mistake::new(name, Lesson::Repair, refutation.clone());
         counts.map(|(count, name)| (count, mistake(name))).collect()
     }
 
     fn wrong_deletions(&self, wanted: Ordering) -> Vec<(Deletion, Mistake)> {
-        const CUTS_TO_LENGTH: &str = "cuts the log to the leader's length";
         let Self { leader_last, shared, deletion: right, .. } = *self;
         let follower = self.link.follower;
         let last = right.last;
-        let mut deletions = vec![
-            (Deletion { kept: last, last }, "keeps conflicting entries"),
-            (
-                Deletion { kept: shared, last: shared.next().min(last) },
-                "deletes only the first conflict",
-            ),
-            (
-                Deletion { kept: shared, last: leader_last.min(last) },
-                "deletes only what is overwritten",
-            ),
-            (Deletion { kept: shared.next(), last }, "keeps the first conflicting entry"),
-            (Deletion { kept: shared.prev(), last }, "deletes the matching entry too"),
-        ];
-        if leader_last == shared {
-            deletions.clear();
-        }
-        if last > leader_last {
-            deletions.push((Deletion { kept: leader_last, last }, CUTS_TO_LENGTH));
-        }
-        deletions.retain(|(deletion, _)| deletion.len().cmp(&right.len()) == wanted);
         let refutation = if right.len() == 0 {
             format!("Only a conflict deletes entries, so {follower} keeps its whole log")
         } else {
@@ -175,12 +154,26 @@ impl Repair {
                 shared.next()
             )
         };
-        let mistake = |name| {
-            let lesson =
-                if name == CUTS_TO_LENGTH { "late-messages" } else { "log-conflict-repair" };
-            Mistake::new(name, lesson, refutation.clone())
-        };
-        deletions.into_iter().map(|(deletion, name)| (deletion, mistake(name))).collect()
+        let mistake = |name, lesson| Mistake::new(name, lesson, refutation.clone());
+        let mut deletions = Vec::new();
+        if leader_last != shared {
+            let mishandled_conflicts = [
+                (last, last, "keeps conflicting entries"),
+                (shared, shared.next().min(last), "deletes only the first conflict"),
+                (shared, leader_last.min(last), "deletes only what is overwritten"),
+                (shared.next(), last, "keeps the first conflicting entry"),
+                (shared.prev(), last, "deletes the matching entry too"),
+            ];
+            for (kept, last, name) in mishandled_conflicts {
+                deletions.push((Deletion { kept, last }, mistake(name, Lesson::Repair)));
+            }
+        }
+        if last > leader_last {
+            let mistake = mistake("cuts the log to the leader's length", Lesson::LateMessages);
+            deletions.push((Deletion { kept: leader_last, last }, mistake));
+        }
+        deletions.retain(|(deletion, _)| deletion.len().cmp(&right.len()) == wanted);
+        deletions
     }
 
     fn answer(&self) -> String {

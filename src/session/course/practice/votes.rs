@@ -1,6 +1,6 @@
 //! The first question: which servers vote for a candidate, and does it win?
 
-use super::choices::{Choices, Mistake};
+use super::choices::{Choices, Lesson, Mistake};
 use super::draft::Draft;
 use super::random::{pick, shuffled, weighted};
 use crate::raft::ids::{NodeId, NodeSet};
@@ -146,7 +146,7 @@ impl<'a> Election<'a> {
         let about_logs = |name, rule: &str| {
             Mistake::new(
                 name,
-                "who-may-win",
+                Lesson::WhoMayWin,
                 format!("{rule}. At the ends of the logs, {voters_end}, and {own_end}"),
             )
         };
@@ -164,12 +164,12 @@ impl<'a> Election<'a> {
             }
             Belief::MayVoteTwice => Mistake::new(
                 "lets a server vote twice",
-                "nobody-wins",
+                Lesson::SplitVote,
                 format!("{voter} has already used its one vote in this term"),
             ),
             Belief::OldVoteCounts => Mistake::new(
                 "keeps a vote from an old term",
-                "nobody-wins",
+                Lesson::SplitVote,
                 format!("The new term lets {voter} vote again"),
             ),
         }
