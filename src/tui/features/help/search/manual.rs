@@ -42,7 +42,8 @@ pub enum Block<'a> {
     /// Rows of cells, beginning with the header.
     Table(Vec<Vec<String>>),
     Code(Vec<&'a str>),
-    /// The place of the generated table of keys.
+    /// No page has this block. It exists for programs that name it.
+    #[doc(hidden)]
     Keys,
     /// The place of the generated table of contents, which lists the page's `##` headings.
     Contents,
@@ -66,10 +67,7 @@ fn parse<'a>(markdown: &'a str, describe: DescribeLink<'_>) -> Vec<Block<'a>> {
     let mut blocks = Vec::new();
     let mut lines = markdown.lines().peekable();
     while let Some(line) = lines.next() {
-        if line == "<!-- keys -->" {
-            lines.find(|line| *line == "<!-- /keys -->");
-            blocks.push(Block::Keys);
-        } else if line == "<!-- contents -->" {
+        if line == "<!-- contents -->" {
             lines.find(|line| *line == "<!-- /contents -->");
             blocks.push(Block::Contents);
         } else if line == "<picture>" {
