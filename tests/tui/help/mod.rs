@@ -1,5 +1,6 @@
 //! The help: its pages, search and answers.
 
+mod operators;
 mod pages;
 mod paper;
 mod questions;

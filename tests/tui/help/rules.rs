@@ -65,11 +65,30 @@ fn a_reply_before_the_sync_leads_to_its_rule() {
 }
 
 #[test]
+fn every_way_to_ask_what_breaks_leads_to_the_rule_if_there_is_one() {
+    for opening in ["what goes wrong if", "what could go wrong if", "what would break if"] {
+        for (cause, rule) in [
+            ("a leader overwrites its log", "leader-keeps-its-log"),
+            ("a leader deletes its own entries", "leader-keeps-its-log"),
+            ("timeouts are not random", "random-timeouts"),
+            ("a retry is applied twice", "retry-applies-once"),
+        ] {
+            let question = format!("{opening} {cause}");
+            assert!(leads_straight_to(&question, rule), "{:#?}", search_help(&question, 1000));
+        }
+        for fault in ["the leader crashes", "a heartbeat is lost", "the network splits"] {
+            let lines = search_help(&format!("{opening} {fault}"), 1000);
+            assert!(!lines[1].contains("Rule: "), "{opening} {fault}: {lines:#?}");
+        }
+    }
+}
+
+#[test]
 fn a_question_about_what_goes_wrong_is_told_the_outcome_first() {
     for (cause, outcome) in [
         ("a leader commits entries from old terms", "replaces the committed entry"),
         ("a server votes twice", "two leaders"),
-        ("there is no election restriction", "overwrite a committed entry"),
+        ("there is no election restriction", "overwrites the committed write"),
     ] {
         let lines = search_help(&format!("what goes wrong if {cause}"), 1000);
         let first_answer = lines.iter().take_while(|line| !line.is_empty());

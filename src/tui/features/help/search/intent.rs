@@ -73,6 +73,11 @@ pub(super) fn is_hypothetical(search: &str) -> bool {
         && search.split([' ', ',']).any(|word| is_one_of(word, SUPPOSING_WORDS))
 }
 
+/// Whether a search asks for the harm that something does, as in `what goes wrong if`.
+pub(super) fn asks_what_breaks(search: &str) -> bool {
+    ["goes wrong", "go wrong", "breaks", "would break"].iter().any(|words| search.contains(words))
+}
+
 /// The word whose meaning a search asks for: `record` in `what is a record` or `what does record mean`.
 pub(super) fn word_to_define(search: &str) -> Option<&str> {
     const OPENINGS: [&str; 6] =

@@ -2,7 +2,9 @@
 
 use super::answers::{ANSWERS, Answer, definition, section_phrasings};
 use super::index::{Index, Match};
-use super::intent::{Intent, RequestedAction, is_hypothetical, without_examples, word_to_define};
+use super::intent::{
+    Intent, RequestedAction, asks_what_breaks, is_hypothetical, without_examples, word_to_define,
+};
 use super::paper_terms::{Fit, TermSearch};
 use super::sections::{SECTIONS, Section};
 use super::words::{are_nearly_same, keywords};
@@ -22,6 +24,8 @@ const RULE_FACTOR: f32 = 0.6;
 /// What a "what if" question adds to that weight, if it has exactly the words of one of the rule's phrasings. A looser
 /// match adds less, because it may be about a fault that Raft handles.
 const BROKEN_RULE_BONUS: f32 = 0.7;
+/// If a search asks what breaks, a rule comes first unless another result scores this many times as much.
+const BROKEN_RULE_LAG_MAX: f32 = 1.3;
 /// The fraction of the best score that a rule needs to move up to second place.
 const RULE_SHARE_MIN: f32 = 0.2;
 /// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
@@ -167,10 +171,18 @@ fn place_definition(search: &str, ranked: &mut Vec<Candidate>) {
 
 /// Puts the best rule directly after the answer that explains its topic. A rule that ranks higher stays first, unless that
 /// answer is certain, or has all of the question's words and nearly the rule's score. The latter does not count if
-/// the search asks what breaks, which the rule's answer says.
+/// the search asks what breaks, which only the rule's answer says. A rule that fits such a search well always comes first.
 fn place_best_rule(search: &str, ranked: &mut [Candidate]) {
     let Some(other) = ranked.iter().position(|it| !it.topic.is_rule()) else { return };
-    let asks_what_breaks = ["goes wrong", "breaks"].iter().any(|words| search.contains(words));
+    let asks_what_breaks = asks_what_breaks(search);
+    if asks_what_breaks
+        && let Some(rule) = ranked.iter().position(|it| it.topic.is_rule())
+        && ranked[rule].relevance.coverage >= CERTAIN.coverage
+        && ranked[rule].relevance.score * BROKEN_RULE_LAG_MAX >= ranked[0].relevance.score
+    {
+        ranked[..=rule].rotate_right(1);
+        return;
+    }
     let is_nearly_as_good = !asks_what_breaks
         && ranked[other].is_full_answer()
         && ranked[other].relevance.names_subject

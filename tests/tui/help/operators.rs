@@ -1,0 +1,29 @@
+//! An operator's questions are answered for server processes, even if the window has a key for the same thing.
+
+use granary::tui::search_help;
+
+#[test]
+fn the_first_answer_has_what_an_operator_must_type_or_know() {
+    let mut misses = Vec::new();
+    for (question, fact) in [
+        ("start a three node cluster", "granary-tui serve"),
+        ("add a new server to the cluster", "members add"),
+        ("replace a dead node", "members remove"),
+        ("which node is the leader right now", "granary-tui members"),
+        ("lost quorum what now", "Backup and restore"),
+        ("disk is filling up", "never delete"),
+        ("no space left on device", "never delete"),
+        ("move leadership before rebooting a machine", "members lead"),
+        ("the server refuses to start", "--moved"),
+        ("how much ram does a server need", "eight times"),
+        ("which redis commands work", "MGET"),
+        ("deploy across three hosts", "--at"),
+    ] {
+        let lines = search_help(question, 1000);
+        let first_answer = lines.iter().take_while(|line| !line.is_empty());
+        if !first_answer.cloned().collect::<String>().contains(fact) {
+            misses.push(format!("{question}: {}", lines[1]));
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+}
