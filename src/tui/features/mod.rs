@@ -23,7 +23,7 @@
 //!    field of that type. If the state should end with the overlay, reset it in `Ui::close_overlay`.
 //! 7. Add the opening key to `VIEWS` in `tests/support/window/scenarios.rs`, and run `GOLDEN=write cargo test`.
 //!
-//! A *fixed* pane has an area of its own in `state/layout.rs`. It skips step 1, and lives in `cluster_panes`. If `Tab`
+//! A *fixed* pane has an area of its own in `state/layout`. It skips step 1, and lives in `cluster_panes`. If `Tab`
 //! reaches it, put its variant before `Now`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just
 //! before `Text`.
 
