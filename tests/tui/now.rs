@@ -474,6 +474,13 @@ fn it_offers_the_heal_alone_and_follows_a_repair_only_until_the_logs_match() {
 }
 
 #[test]
+fn it_offers_the_next_actions_once_a_restarted_server_has_caught_up() {
+    let mut window = after(5, "elect s1; settle; crash s3; submit a=1; settle; restart s3");
+    window.press_until("n", |it| it.shown().contains("s3's log now matches"));
+    assert_eq!(offers(&mut window), "[c] write  [x] crash s1  [p] split");
+}
+
+#[test]
 fn it_calls_a_cut_off_leader_a_minority_or_stale_as_its_row_does() {
     let mut window = after(7, "elect s1; settle; isolate s1; submit s1 a=1");
     window.sees(

@@ -185,6 +185,9 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
                 .collect()
         }
         Situation::Led { leader, .. } => idle_offers(view, leader.id()),
+        Situation::Repaired(_) if !view.can_review_repair() && !view.facts.has_cut_link() => {
+            view.facts.leader.map_or_else(Vec::new, |leader| idle_offers(view, leader.id()))
+        }
         _ => Vec::new(),
     }
 }
