@@ -217,6 +217,29 @@ fn a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_one() {
 }
 
 #[test]
+fn a_snapshot_that_a_crash_has_left_behind_is_deleted_once_the_log_has_passed_it() {
+    let cluster = Cluster::stopped(3);
+    let Some(disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("--max-record 1K");
+    cluster.write_and_wait_until_applied();
+    let follower = cluster.follower();
+    let disk = &disks[follower - 1];
+    // It is small enough to leave room for the leader's first snapshot, but not for a second.
+    let unused = format!("log.snapshot-{}", cluster.info_number(follower, "last_index"));
+    cluster.kill(follower);
+    assert!(disk.write(&unused, 2 * MIB));
+    for version in 0..28 {
+        if version == 14 {
+            cluster.start_server(follower);
+            cluster.wait_for_output(follower, "has installed a snapshot");
+        }
+        cluster.set(&key(version % 7), &value(version, MIB));
+    }
+    cluster.wait_until_all_agree();
+    assert!(!disk.path.join(unused).exists());
+}
+
+#[test]
 fn deleting_the_only_key_rescues_a_log_that_has_left_a_few_blocks_of_its_disk() {
     let mut cluster = Cluster::stopped(1).start_with("--max-record 1K");
     (0..35).for_each(|version| cluster.set("Only key", &value(version, 100_000)));

@@ -171,9 +171,10 @@ impl LogFile {
             Some(new_log) => self.replace(&new_log, folder.space())?,
             None => folder.space().retry_if_full(|| self.append())?,
         }
-        let old_snapshot = snapshot_file::path(&self.path, self.base);
         self.base = point.last.index;
-        folder.space().free_in_background(move || _ = fs::remove_file(old_snapshot));
+        // Besides the previous snapshot, there may be one that a crash has left behind.
+        let (path, base) = (self.path.clone(), self.base);
+        folder.space().free_in_background(move || _ = snapshot_file::remove_before(&path, base));
         Ok(outcome)
     }
 
