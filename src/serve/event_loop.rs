@@ -418,7 +418,7 @@ impl EventLoop {
                 }
             }
             PeerMail::SnapshotReceived(Err(error)) => {
-                self.folder.space().make_room_if_full(&error);
+                self.replica.make_room_after_failed_snapshot(&error);
                 self.warnings.snapshot_not_received(&self.folder, &error);
             }
         }
@@ -499,7 +499,7 @@ impl EventLoop {
     }
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
-        let has_freed_space = self.folder.space().make_room_if_full(error);
+        let has_freed_space = self.replica.make_room_after_failed_snapshot(error);
         self.compactor.schedule_retry(error);
         self.warnings.compaction_failed(&self.folder, error, has_freed_space);
     }

@@ -3,6 +3,7 @@
 //! The effects of inputs are buffered. The event loop then calls [`Replica::flush_record`] before it sends anything,
 //! and [`Replica::sync`] once for all saves.
 
+use super::disk::files::is_disk_full;
 use super::disk::folder::{Folder, OpenedFiles};
 use super::disk::found_record::FoundRecord;
 use super::disk::log_file::{LogFile, StagedSnapshot, SyncOutcome};
@@ -28,7 +29,7 @@ use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
 use crate::sim::follow::record::{put_read, put_request, read_commands};
 use crate::sim::follow::{Arrival, Item, Start};
-use anyhow::Result;
+use anyhow::{Error, Result};
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -403,6 +404,14 @@ impl Replica {
         if self.space.lacks(bytes) {
             self.space.free_expendable();
         }
+    }
+
+    /// Makes room for another attempt, if a snapshot has failed because the disk is full. Under a quota, that error is the
+    /// first sign, because the disk still reports free space. Returns whether any space may have been freed.
+    pub fn make_room_after_failed_snapshot(&self, error: &Error) -> bool {
+        let has_freed_space = self.space.make_room_if_full(error);
+        let has_deleted = is_disk_full(error) && self.log().delete_unused_snapshots();
+        has_freed_space || has_deleted
     }
 
     /// Replaces entries with a snapshot whose file is durable.

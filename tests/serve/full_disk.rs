@@ -390,6 +390,41 @@ fn a_running_server_that_finds_no_room_says_what_to_do() {
     );
 }
 
+/// Fails writes to snapshots as a quota does, as long as the file named by `LEFTOVER` takes up the room.
+const WITH_QUOTA_FOR_ONE_SNAPSHOT: &str = r#"
+#define _GNU_SOURCE
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+ssize_t write(int file, const void *bytes, size_t count) {
+    char link[64], path[4096] = {0};
+    snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    int is_snapshot = readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/log.snapshot-");
+    if (!is_snapshot || access(getenv("LEFTOVER"), F_OK) != 0) return syscall(SYS_write, file, bytes, count);
+    errno = EDQUOT;
+    return -1;
+}
+"#;
+
+#[test]
+fn under_a_quota_a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_one() {
+    let Some(library) = Preload::build(WITH_QUOTA_FOR_ONE_SNAPSHOT) else { return };
+    let mut cluster = Cluster::start(1);
+    cluster.stop();
+    let leftover = cluster.data_dir().join("s1/log.snapshot-1000");
+    fs::write(&leftover, "unused").expect("it can be written");
+    let mut command = cluster.command(1);
+    command.args(["--max-log", "1M", "--max-record", "1K"]);
+    command.envs(library.variables()).env("LEFTOVER", &leftover);
+    cluster.run(1, command);
+    (0..12).for_each(|_| cluster.set("x", &"v".repeat(100_000)));
+    wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
+    assert!(!leftover.exists());
+}
+
 #[test]
 fn a_read_only_folder_gets_advice_from_a_start_and_serves_for_a_backup() {
     let mut cluster = Cluster::start(1);

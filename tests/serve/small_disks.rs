@@ -224,7 +224,7 @@ fn a_snapshot_that_a_crash_has_left_behind_is_deleted_once_the_log_has_passed_it
     cluster.write_and_wait_until_applied();
     let follower = cluster.follower();
     let disk = &disks[follower - 1];
-    // It is small enough to leave room for the leader's first snapshot, but not for a second.
+    // The leftover file leaves room for the leader's first snapshot, but not for a second.
     let unused = format!("log.snapshot-{}", cluster.info_number(follower, "last_index"));
     cluster.kill(follower);
     assert!(disk.write(&unused, 2 * MIB));

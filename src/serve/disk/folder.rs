@@ -23,7 +23,7 @@ use crate::serve::identity::{
 };
 use crate::sim::cluster::Setup;
 use anyhow::{Context, Result, bail};
-use std::fs::File;
+use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
@@ -95,7 +95,7 @@ impl Folder {
         let log_file = LogFile::open(folder.path.join("log"), end, recovered.hard_state)?;
         // Delete old snapshots only now that the log is synced. Before that, a power cut could bring back a log that
         // needs one.
-        snapshot_file::remove_before(&log_file.path, recovered.log.base().index)?;
+        remove_earlier_snapshots(&log_file.path, recovered.log.base().index)?;
         Ok((folder, OpenedFiles { log: log_file, recovered, found_bytes, record }))
     }
 
@@ -299,6 +299,16 @@ impl Folder {
         let bytes = self.server_file.encode();
         self.space.retry_if_full(|| files::replace(&self.path.join("server"), &bytes))
     }
+}
+
+/// Deletes the snapshots before the one that the log names. Later snapshots are kept: if the log is old or truncated,
+/// one of them may be the only copy of the store.
+fn remove_earlier_snapshots(log: &Path, current_base: Index) -> Result<()> {
+    for index in snapshot_file::indexes(log)?.into_iter().filter(|index| *index < current_base) {
+        let path = snapshot_file::path(log, index);
+        fs::remove_file(&path).with_context(cannot("delete", &path))?;
+    }
+    Ok(())
 }
 
 /// The servers that have a folder beside the file `cluster`.

@@ -171,19 +171,24 @@ impl LogFile {
             Some(new_log) => self.replace(&new_log, folder.space())?,
             None => folder.space().retry_if_full(|| self.append())?,
         }
-        self.base = point.last.index;
-        // Besides the previous snapshot, there may be one that a crash has left behind.
-        let (path, base) = (self.path.clone(), self.base);
-        folder.space().free_in_background(move || _ = snapshot_file::remove_before(&path, base));
+        let old_base = std::mem::replace(&mut self.base, point.last.index);
+        // A crash during an earlier compaction may have left a further snapshot behind.
+        let replaced = self.unused_snapshots(|index| index == old_base || index < self.base);
+        folder.space().free_in_background(move || _ = remove_files(&replaced));
         Ok(outcome)
     }
 
-    /// Deletes the snapshots after the one that the log names. A crash during a compaction can leave one behind.
-    pub fn delete_unused_snapshots(&self) {
+    /// Deletes all snapshots but the one that the log names, and returns whether there were any. A crash during a
+    /// compaction can leave one behind.
+    pub fn delete_unused_snapshots(&self) -> bool {
+        remove_files(&self.unused_snapshots(|_| true))
+    }
+
+    /// The paths of the selected snapshots, except for the one that the log names.
+    fn unused_snapshots(&self, is_selected: impl Fn(Index) -> bool) -> Vec<PathBuf> {
         let indexes = snapshot_file::indexes(&self.path).unwrap_or_default();
-        for unused in indexes.into_iter().filter(|index| *index > self.base) {
-            let _ = fs::remove_file(snapshot_file::path(&self.path, unused));
-        }
+        let unused = indexes.into_iter().filter(|index| *index != self.base && is_selected(*index));
+        unused.map(|index| snapshot_file::path(&self.path, index)).collect()
     }
 
     /// Cuts off the zeros, if nothing was written since the last call.
@@ -361,6 +366,11 @@ pub fn truncate_and_rewrite(mut file: &File, durable_length: u64, length: u64) -
         file.write_all(&bytes)?;
     }
     files::sync(file)
+}
+
+/// Deletes those of the files that can be deleted. Returns whether there were any.
+fn remove_files(paths: &[PathBuf]) -> bool {
+    paths.iter().filter(|path| fs::remove_file(path).is_ok()).count() > 0
 }
 
 fn entries_after(log: &RaftLog, index: Index) -> Entries {

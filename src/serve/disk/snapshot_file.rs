@@ -6,7 +6,7 @@ use crate::raft::log::wire::SnapshotPoint;
 use crate::raft::snapshot::{CHUNK_BYTES, Snapshot, SnapshotReader};
 use crate::raft::state::{KEY_OVERHEAD_BYTES, Store};
 use anyhow::{Context, Result, bail, ensure};
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
@@ -56,20 +56,6 @@ pub fn indexes(log: &Path) -> Result<Vec<Index>> {
         paths.iter().filter_map(|path| index_in(path.file_name()?.to_str()?)).collect();
     indexes.sort_unstable();
     Ok(indexes)
-}
-
-/// Deletes the snapshots before `base`, which the synced log names. Later snapshots are kept: if the log is old or
-/// truncated, one of them may be the only copy of the store.
-pub fn remove_before(log: &Path, base: Index) -> Result<()> {
-    for index in indexes(log)?.into_iter().filter(|index| *index < base) {
-        let path = path(log, index);
-        match fs::remove_file(&path) {
-            // The thread of an earlier compaction may have deleted it meanwhile.
-            Err(error) if error.kind() == ErrorKind::NotFound => {}
-            result => result.with_context(cannot("delete", &path))?,
-        }
-    }
-    Ok(())
 }
 
 /// Reads the snapshot that a log names.
