@@ -2,6 +2,8 @@
 //!
 //! Outside [standard Raft](Facts::is_standard_raft), the summaries lack some predictions. The window turns them into
 //! sentences, which `tests/sim/spec/claims/now.rs` checks on random runs.
+//!
+//! [`replication`] has the situations with a leader, and [`elections`] those without one.
 
 mod elections;
 mod replication;

@@ -3,6 +3,8 @@
 //! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
 //! the reading column on the right: Time, a page or Now, and Why, from the top. A wide window also has Store, below Network or
 //! at the right edge, and a narrow one has it as a band at the top of the reading column. Drawing, clicks and scrolling all use this layout.
+//!
+//! [`placement`] divides the screen.
 
 mod placement;
 
