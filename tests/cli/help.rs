@@ -410,6 +410,7 @@ fn an_option_is_found_by_its_name() {
         ("help what is `--last`?", "where I left off"),
         ("help what does --nodes=3 do in fuzz", "fuzzer"),
         ("help backup --from", "back up"),
+        ("help --moved", "move a real server"),
         ("help --json", "output for a program"),
     ] {
         let ran = run(&line.split(' ').collect::<Vec<_>>());

@@ -17,10 +17,14 @@ fn the_first_answer_has_what_an_operator_must_type_or_know() {
         ("client timed out on a SET, is it safe to send it again", "retried write twice"),
         ("which ports must be open", "one port"),
         ("how can i tell if a follower is lagging behind", "granary-tui members"),
+        ("stop the cluster", "Ctrl-C"),
+        ("tls", "encrypt"),
+        ("health check", "even without a majority"),
+        ("node won't start, its log is corrupt", "do not try that first"),
         ("the server refuses to start", "--moved"),
         ("how much ram does a server need", "eight times"),
         ("which redis commands work", "MGET"),
-        ("deploy across three hosts", "--at"),
+        ("deploy across three hosts", "granary/cluster"),
     ] {
         let lines = search_help(question, 1000);
         let first_answer = lines.iter().take_while(|line| !line.is_empty());

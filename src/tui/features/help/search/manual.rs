@@ -42,7 +42,7 @@ pub enum Block<'a> {
     /// Rows of cells, beginning with the header.
     Table(Vec<Vec<String>>),
     Code(Vec<&'a str>),
-    /// No page has this block. It exists for programs that name it.
+    /// Unused; kept for API compatibility.
     #[doc(hidden)]
     Keys,
     /// The place of the generated table of contents, which lists the page's `##` headings.

@@ -25,7 +25,7 @@ const RULE_FACTOR: f32 = 0.6;
 /// match adds less, because it may be about a fault that Raft handles.
 const BROKEN_RULE_BONUS: f32 = 0.7;
 /// If a search asks what breaks, a rule comes first unless another result scores this many times as much.
-const BROKEN_RULE_LAG_MAX: f32 = 1.3;
+const LEAD_OVER_BROKEN_RULE: f32 = 1.3;
 /// The fraction of the best score that a rule needs to move up to second place.
 const RULE_SHARE_MIN: f32 = 0.2;
 /// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
@@ -170,15 +170,17 @@ fn place_definition(search: &str, ranked: &mut Vec<Candidate>) {
 }
 
 /// Puts the best rule directly after the answer that explains its topic. A rule that ranks higher stays first, unless that
-/// answer is certain, or has all of the question's words and nearly the rule's score. The latter does not count if
-/// the search asks what breaks, which only the rule's answer says. A rule that fits such a search well always comes first.
+/// answer is certain, or has all of the question's words and nearly the rule's score.
+///
+/// Only a rule's answer says what breaks. If the search asks that, a rule with its words and nearly the best score comes
+/// first.
 fn place_best_rule(search: &str, ranked: &mut [Candidate]) {
     let Some(other) = ranked.iter().position(|it| !it.topic.is_rule()) else { return };
     let asks_what_breaks = asks_what_breaks(search);
     if asks_what_breaks
         && let Some(rule) = ranked.iter().position(|it| it.topic.is_rule())
         && ranked[rule].relevance.coverage >= CERTAIN.coverage
-        && ranked[rule].relevance.score * BROKEN_RULE_LAG_MAX >= ranked[0].relevance.score
+        && ranked[rule].relevance.score * LEAD_OVER_BROKEN_RULE >= ranked[0].relevance.score
     {
         ranked[..=rule].rotate_right(1);
         return;
