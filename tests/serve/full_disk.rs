@@ -1,6 +1,7 @@
 //! A full disk: the record gives way before the log does, writes leave room for a snapshot, and a server can start.
 #![cfg(target_os = "linux")]
 
+use super::snapshots::with_a_follower_left_behind;
 use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::preload::Preload;
@@ -422,6 +423,20 @@ fn under_a_quota_a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_o
     cluster.run(1, command);
     (0..12).for_each(|_| cluster.set("x", &"v".repeat(100_000)));
     wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
+    assert!(!leftover.exists());
+}
+
+#[test]
+fn under_a_quota_a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_leaders() {
+    let Some(library) = Preload::build(WITH_QUOTA_FOR_ONE_SNAPSHOT) else { return };
+    let (mut cluster, follower) = with_a_follower_left_behind();
+    let leftover = cluster.data_dir().join(format!("s{follower}/log.snapshot-100"));
+    fs::write(&leftover, "unused").expect("it can be written");
+    let mut command = cluster.command(follower);
+    command.envs(library.variables()).env("LEFTOVER", &leftover);
+    cluster.run(follower, command);
+    cluster.wait_for_output(follower, "did not get the snapshot");
+    cluster.wait_for_output(follower, "has installed a snapshot");
     assert!(!leftover.exists());
 }
 

@@ -478,6 +478,10 @@ fn it_offers_the_next_actions_once_a_restarted_server_has_caught_up() {
     let mut window = after(5, "elect s1; settle; crash s3; submit a=1; settle; restart s3");
     window.press_until("n", |it| it.shown().contains("s3's log now matches"));
     assert_eq!(offers(&mut window), "[c] write  [x] crash s1  [p] split");
+    let line = "elect s1; settle; isolate s5; crash s3; submit a=1; settle; restart s3";
+    let mut window = after(5, line);
+    window.press_until("n", |it| it.shown().contains("s3's log now matches"));
+    assert!(!offers(&mut window).contains("split"), "the network is already split");
 }
 
 #[test]

@@ -85,6 +85,12 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
         window.sees(line);
     }
     window.misses("nextIndex back").misses("cannot advance").misses("follows s1");
+    // A smaller window loses the oldest rows of Why, but keeps the check, the deletion and the newest reason.
+    let mut window = window.sized(80, 24);
+    window.sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
+    window.sees("s6 deleted #6-7. They were never committed");
+    window.sees("s7 rejects 6 appends from s1; the last: #5 has term 2, not 4");
+    window.sees("s1 will check #4 if it hears this (§5.3)");
     let mut window = window.sized(80, 45);
     window.sees("s3 rejects 6 appends from s1; the last: it has no #5");
     window.sees("s6 rejects 5 appends from s1; the last: #6 has term 4, not 5");

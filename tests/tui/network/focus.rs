@@ -64,7 +64,11 @@ fn a_deletion_names_the_writes() {
         .sees("not 2, and was never committed");
     pipelined_after(5, &format!("{CONFLICT}; submit s2 set y 1; tick; heal; tick 9"))
         .sees("s1 and s2 delete x=5 and y=1 (#2-3, term 1)");
-    after(5, &format!("{CONFLICT}; heal; tick 9"))
+    let mut window = after(5, &format!("{CONFLICT}; heal; tick 9"));
+    window
+        .sees("s2 enters term 2, steps down as leader, deletes x=5 (#2, term 1), appends s3's #2-3")
+        .sees("not 2, and was never committed");
+    window
         .sized(80, 27)
         .sees("s1 enters term 2, deletes x=5 (#2, term 1), appends s3's #2-3")
         .sees("not 2, and was never committed");
