@@ -2,6 +2,7 @@
 
 use super::claim::Claim;
 use super::facts::Facts;
+use super::reach::Direction;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Entry;
 use crate::raft::node::{RuleName, Tally};
@@ -51,6 +52,12 @@ impl<'a> Facts<'a> {
     /// Says [`Self::reached`] in the direction in which it is true: `reaches 2 of 5`, or `hears 2 of 5`.
     pub(crate) fn reach_phrase(&self, node: NodeView<'_>) -> String {
         self.reach.direction(node.id()).phrase(self.reached(node))
+    }
+
+    /// Whether a leader without a majority is in a minority. After a one-way fault, a majority may still follow it and
+    /// store its entries.
+    pub(crate) fn is_in_minority(&self, leader: NodeView<'_>) -> bool {
+        self.reach.direction(leader.id()) == Direction::Outgoing
     }
 
     /// The voters that are reached by the best-connected server that could lead.

@@ -4,7 +4,6 @@ use super::{View, words};
 use crate::raft::ids::Term;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::reach::Direction;
 use crate::sim::explain::server_status::MemberStatus;
 use std::cmp::Reverse;
 
@@ -65,15 +64,9 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether a leader that is [alone](ServerStatus::Alone) is in a minority. After a one-way fault, a majority may still
-    /// follow it and store its entries.
-    pub(crate) fn is_in_minority(&self, leader: NodeView<'_>) -> bool {
-        self.facts.reach.direction(leader.id()) == Direction::Outgoing
-    }
-
     /// Describes a leader that is [alone](ServerStatus::Alone): `minority, 2 of 5`, or `hears 1 of 5`.
     pub(crate) fn minority_phrase(&self, leader: NodeView<'_>) -> String {
-        if self.is_in_minority(leader) {
+        if self.facts.is_in_minority(leader) {
             format!("minority, {}", self.facts.reached(leader))
         } else {
             self.facts.reach_phrase(leader)

@@ -61,7 +61,7 @@ pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     match view.server_status(node) {
         ServerStatus::Leader => format!("leader of term {term}"),
         ServerStatus::Stale => format!("stale leader of term {term}"),
-        ServerStatus::Alone(_) if view.is_in_minority(node) => {
+        ServerStatus::Alone(_) if view.facts.is_in_minority(node) => {
             format!("minority leader of term {term}")
         }
         ServerStatus::Alone(_) => format!("leader, {}", view.facts.reach_phrase(node)),

@@ -13,7 +13,6 @@ use crate::sim::check::Invariant;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
-use crate::sim::explain::reach::Direction;
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
@@ -259,7 +258,7 @@ fn stuck_entry_text(
             Some("stuck: on a majority, but unconfirmed".to_owned())
         } else if facts.is_stale_leader(server) {
             Some(format!("stuck: {} is stale", server.id()))
-        } else if facts.reach.direction(server.id()) == Direction::Outgoing {
+        } else if facts.is_in_minority(server) {
             Some("stuck: in a minority".to_owned())
         } else {
             Some(format!("stuck: {}", facts.reach_phrase(server)))
