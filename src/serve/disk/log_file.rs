@@ -178,7 +178,7 @@ impl LogFile {
         Ok(outcome)
     }
 
-    /// Deletes all snapshots but the one that the log names, and returns whether there were any. A crash during a
+    /// Deletes all snapshots but the one that the log names, and returns whether any was deleted. A crash during a
     /// compaction can leave one behind.
     pub fn delete_unused_snapshots(&self) -> bool {
         remove_files(&self.unused_snapshots(|_| true))
@@ -368,7 +368,7 @@ pub fn truncate_and_rewrite(mut file: &File, durable_length: u64, length: u64) -
     files::sync(file)
 }
 
-/// Deletes those of the files that can be deleted. Returns whether there were any.
+/// Deletes files, ignoring errors. Returns whether any file was deleted.
 fn remove_files(paths: &[PathBuf]) -> bool {
     paths.iter().filter(|path| fs::remove_file(path).is_ok()).count() > 0
 }
