@@ -9,7 +9,7 @@ use super::disk::{cluster_file, folder};
 use super::peers::admin_call::{
     AdminReply, AdminRequest, AdminStatus, BACKUP_TIMEOUT, Change, Member, MemberList,
 };
-use super::peers::handshake::{self, CallReply, ClusterKey};
+use super::peers::handshake::{Call, CallReply, ClusterKey, Greeting};
 use super::socket;
 use crate::raft::ids::{NODES_MAX, NodeId, NodeSet};
 use crate::sim::follow::cluster_file::{ClusterSpec, read_address};
@@ -44,8 +44,7 @@ pub struct Admin {
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.
     foreign_address: Option<String>,
-    /// An address whose server hung up during the last `fetch_members`. Servers that speak only version 1 of the
-    /// handshake do that.
+    /// An address whose server hung up during the last `fetch_members`. Servers with an older handshake do that.
     legacy_address: Option<String>,
 }
 
@@ -322,8 +321,9 @@ impl Admin {
     ) -> Result<(TcpStream, AdminReply), Unanswered> {
         let mut stream = socket::connect(address, CONNECT_TIMEOUT, ANSWER_TIMEOUT)
             .map_err(|_| Unanswered { may_have_arrived: false })?;
+        let key = ClusterKey::of(&self.cluster);
         let answer =
-            match handshake::call_admin(&mut stream, ClusterKey::of(&self.cluster), request) {
+            match Greeting::exchange(&mut stream).and_then(|greeting| greeting.call(&mut stream, key, &Call::Admin(request))) {
                 Ok(CallReply::Admin(answer)) => answer,
                 Ok(_) => {
                     self.foreign_address = Some(address.to_owned());

@@ -65,14 +65,7 @@ pub fn ask_refusing_peers(
     let deadline = Instant::now() + TIMEOUT;
     loop {
         for (peer, address) in silent_peers.clone() {
-            let dialer = Dialer {
-                peer,
-                address,
-                key,
-                connect_timeout: TIMEOUT,
-                timeout: TIMEOUT,
-                may_be_legacy: false,
-            };
+            let dialer = Dialer { address, key, connect_timeout: TIMEOUT, timeout: TIMEOUT };
             let call = Call::Link(Hello { to: peer.0, ..hello.clone() });
             match dialer.call(&call).map(|(_, reply)| reply) {
                 // `LaterRun` also means acceptance: a peer checks the run number only after the folder has passed.

@@ -360,7 +360,7 @@ impl EventLoop {
     }
 
     fn upkeep(&mut self, now: Instant) {
-        self.links.upkeep(&mut self.replica, &self.folder, now);
+        self.links.upkeep(&mut self.replica, now);
         self.listener.upkeep();
         self.clients.upkeep();
         if self.clients.take_timeout() {
@@ -446,7 +446,7 @@ impl EventLoop {
             return Ok(notice.map(LifeEnd::from));
         };
         if !caller.is_signed {
-            let _ = caller.answer(&mut stream, CallReply::Refused(CallRefusal::OtherCluster));
+            let _ = caller.answer(&mut stream, &CallReply::Refused(CallRefusal::OtherCluster));
             return Ok(None);
         }
         self.links.directory.update(&self.replica, &self.env.cluster);
@@ -460,7 +460,7 @@ impl EventLoop {
             self.backup_sender.on_call(BackupCall { stream, caller, reply }, &mut self.replica);
             return Ok(None);
         }
-        let _ = caller.answer(&mut stream, CallReply::Admin(reply));
+        let _ = caller.answer(&mut stream, &CallReply::Admin(reply));
         if *request == AdminRequest::NewRun {
             return Ok(Some(LifeEnd::NewRun(self.folder.run().saturating_add(1))));
         }

@@ -27,7 +27,7 @@ pub struct Credentials {
     /// The random ids of the most recent lives, newest first. A copy of the folder lacks the ids of all lives that the
     /// original began after the copy was made.
     pub lineage: Vec<u64>,
-    /// The term and the last log index at the start of this life. `None` with the first version of the handshake.
+    /// The term and the last log index at the start of this life. `None` in the first version of the file `server`.
     pub began_with: Option<Watermark>,
 }
 
@@ -45,7 +45,7 @@ pub struct KnownLife {
     pub life: u64,
     /// The random id of that life, from [`Credentials::lineage`].
     pub draw: u64,
-    /// Whether the peer used the first version of the handshake.
+    /// Whether the peer used the first version of the handshake. 0.1.15 cannot read the file `server` without this field.
     pub is_legacy: bool,
 }
 

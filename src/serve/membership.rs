@@ -3,7 +3,7 @@
 //! Every request is answered at once. The caller repeats it, to the current leader, until the change is committed.
 
 use super::peers::admin_call::{AdminReply, AdminRequest, AdminStatus, Change, Member, MemberList};
-use super::peers::handshake::Version;
+use super::peers::handshake;
 use super::peers::links::Links;
 use super::replica::Replica;
 use super::roll_call::{Attendance, RollCall};
@@ -43,7 +43,7 @@ impl Membership<'_> {
         AdminReply {
             status,
             list: member_list(node, self.links),
-            handshake: Version::Current as u8,
+            handshake: handshake::VERSION,
             next_number: Some(self.links.directory.next_number().0),
             obstacle: obstacle(node),
             sends_backups: true,
@@ -69,11 +69,6 @@ impl Membership<'_> {
         }
         if let Some(owner) = owner {
             return AdminStatus::Refused(format!("{owner} already has the address {address}"));
-        }
-        if let Some(legacy_peer) = self.links.legacy_peers().iter().next() {
-            return AdminStatus::Refused(format!(
-                "{legacy_peer} runs an earlier release: upgrade it first"
-            ));
         }
         match self.roll_call.poll(members.voters, self.replica.node()) {
             Attendance::Pending => AdminStatus::Later,

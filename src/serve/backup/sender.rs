@@ -76,7 +76,7 @@ impl BackupCall {
 
     fn answer(&mut self, status: AdminStatus) -> io::Result<()> {
         let reply = AdminReply { status, ..self.reply.clone() };
-        self.caller.answer(&mut self.stream, CallReply::Admin(reply))
+        self.caller.answer(&mut self.stream, &CallReply::Admin(reply))
     }
 
     fn send(&mut self, contents: &Contents) -> io::Result<()> {

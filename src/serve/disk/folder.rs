@@ -195,13 +195,6 @@ impl Folder {
         let _ = self.save_server_file();
     }
 
-    /// Whether to allow the unsigned first version of the handshake with this peer.
-    pub fn may_be_legacy(&self, peer: NodeId) -> bool {
-        let was_never_seen_upgraded =
-            self.server_file.peers.get(&peer.0).is_none_or(|life| life.is_legacy);
-        self.server_file.is_upgraded && self.is_founder(peer) && was_never_seen_upgraded
-    }
-
     fn is_founder(&self, server: NodeId) -> bool {
         self.server_file
             .cluster

@@ -34,8 +34,7 @@ pub struct ServerFile {
     pub run: u64,
     #[serde(default)]
     pub is_removed: bool,
-    /// Whether the folder was created by a release with version 1 of the handshake. Peers may then still use that
-    /// version.
+    /// Not used, but old files without a checksum have it, and [`Self::is_plausible`] rejects unknown fields.
     #[serde(default)]
     pub is_upgraded: bool,
     /// Set at startup and cleared at a clean stop, so it is still set after a crash.
@@ -163,7 +162,7 @@ fn decode_first_version(text: &str) -> Option<ServerFile> {
         }
         peers.insert(peer, known_life);
     }
-    Some(ServerFile { server, credentials, peers, is_upgraded: true, ..ServerFile::default() })
+    Some(ServerFile { server, credentials, peers, ..ServerFile::default() })
 }
 
 fn decode_first_version_line(line: &str) -> Option<(u64, KnownLife)> {

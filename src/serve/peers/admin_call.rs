@@ -59,7 +59,7 @@ pub enum Change {
 pub struct AdminReply {
     pub status: AdminStatus,
     pub list: MemberList,
-    /// The newest version of the handshake that the server speaks; 0 from releases without this field.
+    /// The server's version of the handshake. Unless it is told 3, a peer that runs 0.1.15 falls back to version 2.
     #[serde(default)]
     pub handshake: u8,
     /// The number for the next new server; `None` from releases without this field.

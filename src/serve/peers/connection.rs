@@ -37,19 +37,8 @@ pub struct Endpoint {
     pub socket: Socket,
     /// The number of times that the peer has started.
     pub life: u64,
-    /// Whether the peer speaks version 1 of the handshake, and so neither sends nor expects keepalives.
-    pub is_legacy: bool,
     /// The number of upkeep periods since anything arrived from the peer.
     pub silent_upkeeps: u32,
-}
-
-impl Endpoint {
-    /// Counts one period of upkeep. A legacy peer sends no keepalives, so its silence means nothing.
-    pub fn count_silence(&mut self) {
-        if !self.is_legacy {
-            self.silent_upkeeps += 1;
-        }
-    }
 }
 
 #[derive(Debug)]

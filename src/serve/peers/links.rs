@@ -201,13 +201,6 @@ impl Links {
         alive
     }
 
-    /// Returns the reachable peers that speak version 1 of the handshake.
-    pub fn legacy_peers(&self) -> NodeSet {
-        self.peers_where(|peer| {
-            peer.outbound.as_ref().is_some_and(|outbound| outbound.endpoint.is_legacy)
-        })
-    }
-
     fn peers_where(&self, matches: impl Fn(&Peer) -> bool) -> NodeSet {
         self.peers.iter().filter(|(_, peer)| matches(peer)).map(|(id, _)| *id).collect()
     }
@@ -323,13 +316,6 @@ impl Links {
     /// Starts sending a snapshot, and returns whether it did. The node resends a snapshot after an election timeout, so
     /// a repeat of the running transfer is ignored.
     fn send_snapshot(&mut self, to: NodeId, offer: SnapshotOffer, snapshot: Arc<Snapshot>) -> bool {
-        if self.legacy_peers().contains(to) {
-            self.warn_about(
-                to,
-                "needs a snapshot, but runs an earlier release: upgrade it".to_owned(),
-            );
-            return false;
-        }
         let call = Call::Snapshot(self.hello(to), offer);
         let timeout = self.transfer_timeout();
         let number = offer.number;
@@ -341,14 +327,7 @@ impl Links {
             return false;
         }
         let Some(address) = self.directory.address(to).cloned() else { return false };
-        let dialer = Dialer {
-            peer: to,
-            address,
-            key: self.key,
-            connect_timeout: timeout,
-            timeout,
-            may_be_legacy: false,
-        };
+        let dialer = Dialer { address, key: self.key, connect_timeout: timeout, timeout };
         let guard = TransferGuard::default();
         let watch = guard.watch();
         peer.sending = Some((offer, guard));
@@ -386,7 +365,7 @@ impl Links {
     }
 
     /// Sends keepalives, closes connections to silent or removed peers, and dials the peers that are not connected.
-    pub fn upkeep(&mut self, replica: &mut Replica, folder: &Folder, now: Instant) {
+    pub fn upkeep(&mut self, replica: &mut Replica, now: Instant) {
         let silent_upkeeps_max =
             u32::try_from(self.timeout.as_millis() / UPKEEP_PERIOD.as_millis()).unwrap_or(u32::MAX);
         self.upkeeps = self.upkeeps.wrapping_add(1);
@@ -395,13 +374,13 @@ impl Links {
         for (id, peer) in &mut self.peers {
             let is_removed = self.directory.removed.contains(*id);
             if let Some(inbound) = &mut peer.inbound {
-                inbound.endpoint.count_silence();
+                inbound.endpoint.silent_upkeeps += 1;
                 if inbound.endpoint.silent_upkeeps > silent_upkeeps_max || is_removed {
                     peer.inbound = None;
                 }
             }
             if let Some(outbound) = &mut peer.outbound {
-                outbound.endpoint.count_silence();
+                outbound.endpoint.silent_upkeeps += 1;
                 if outbound.endpoint.silent_upkeeps > silent_upkeeps_max || is_removed {
                     peer.hang_up(*id, replica);
                 }
@@ -413,12 +392,12 @@ impl Links {
         for id in self.directory.servers().iter() {
             let dial_after = self.peers.get(&id).and_then(|peer| peer.dial_after);
             if dial_after.is_none_or(|time| time <= now) {
-                self.dial(id, folder);
+                self.dial(id);
             }
         }
     }
 
-    fn dial(&mut self, id: NodeId, folder: &Folder) {
+    fn dial(&mut self, id: NodeId) {
         let is_self = id == self.id();
         let peer = self.peers.entry(id).or_default();
         if is_self || peer.is_dialing || peer.outbound.is_some() {
@@ -429,12 +408,10 @@ impl Links {
         let hello = self.hello(id);
         let life = self.own_hello.credentials.life;
         let dialer = Dialer {
-            peer: id,
             address,
             key: self.key,
             connect_timeout: (self.timeout / 3).max(CONNECT_TIMEOUT_MIN),
             timeout: self.timeout,
-            may_be_legacy: folder.may_be_legacy(id),
         };
         self.mailbox.spawn(
             move || Ok(dialer.call(&Call::Link(hello))?),
@@ -513,15 +490,11 @@ impl Peer {
     fn shrink_and_send_keepalives(&mut self) {
         if let Some(inbound) = &mut self.inbound {
             inbound.shrink();
-            if !inbound.endpoint.is_legacy {
-                inbound.send_keepalive();
-            }
+            inbound.send_keepalive();
         }
         if let Some(outbound) = &mut self.outbound {
             outbound.shrink();
-            if !outbound.endpoint.is_legacy {
-                outbound.send_keepalive();
-            }
+            outbound.send_keepalive();
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Admission of peers: the checks after a handshake, on both the calling and the listening side.
 //!
 //! A *life* is one process of a server, from its start to its end. A *run* is the numbered recording that all servers
-//! share, until `new-run` begins the next. A *legacy* peer speaks the first version of the handshake.
+//! share, until `new-run` begins the next.
 
 use super::super::connection::{Endpoint, Inbound, Outbound};
 use super::super::handshake::{Call, CallRefusal, CallReply, Caller, Hello, SnapshotOffer};
@@ -96,8 +96,7 @@ impl Links {
             Call::Admin(_) => return Ok(None),
         };
         let id = NodeId(hello.from);
-        let is_trusted = caller.is_signed || (caller.is_legacy() && folder.may_be_legacy(id));
-        let verdict = if !is_trusted {
+        let verdict = if !caller.is_signed {
             self.report_refusal(id, CallRefusal::OtherCluster);
             Err(CallRefusal::OtherCluster)
         } else if offer.is_some_and(|offer| offer.life != self.own_hello.credentials.life) {
@@ -112,13 +111,13 @@ impl Links {
             Ok(()) => CallReply::Peer(self.hello(id)),
             Err(refusal) => CallReply::Refused(refusal),
         };
-        let send_result = caller.answer(&mut stream, reply);
+        let send_result = caller.answer(&mut stream, &reply);
         if send_result.is_err() || verdict.is_err() {
             return Ok(None);
         }
         match offer {
             Some(offer) => self.receive_snapshot(stream, hello.clone(), offer, replica),
-            None => self.open_inbound(stream, hello, folder, replica),
+            None => self.open_inbound(stream, hello, replica),
         }
         Ok(None)
     }
@@ -149,7 +148,6 @@ impl Links {
         &mut self,
         stream: TcpStream,
         hello: &Hello,
-        folder: &Folder,
         replica: &mut Replica,
     ) {
         let id = NodeId(hello.from);
@@ -157,10 +155,7 @@ impl Links {
         self.directory.set_announced_address(id, &hello.address);
         let peer = self.peers.entry(id).or_default();
         // If the peer has restarted, close the old outbound connection, which would lose messages until it timed out.
-        let is_stale = |old: &Outbound| {
-            old.endpoint.life < endpoint.life || (old.endpoint.is_legacy && !endpoint.is_legacy)
-        };
-        if peer.outbound.as_ref().is_some_and(is_stale) {
+        if peer.outbound.as_ref().is_some_and(|old| old.endpoint.life < endpoint.life) {
             peer.hang_up(id, replica);
         }
         // If the peer ran from an old copy of its folder in between, its life number may not have increased. Reset
@@ -172,7 +167,7 @@ impl Links {
             peer.last_message = LastArrival::default();
         }
         peer.inbound = Some(Inbound::new(endpoint));
-        self.dial(id, folder);
+        self.dial(id);
     }
 
     /// Checks a hello, and reports what is wrong with it. The outer error is a failed write to the folder, the inner
@@ -183,7 +178,6 @@ impl Links {
         folder: &mut Folder,
     ) -> Result<Result<(), CallRefusal>> {
         let id = NodeId(hello.from);
-        let is_legacy = hello.credentials.known_life().is_legacy;
         let verdict = if hello.cluster != self.own_hello.cluster || !(1..=NODES_MAX).contains(&id.0)
         {
             Err(CallRefusal::OtherCluster)
@@ -193,7 +187,7 @@ impl Links {
             Err(CallRefusal::Removed)
         } else if let Err(amnesia) = folder.check_peer(id, &hello.credentials)? {
             Err(CallRefusal::Amnesia(amnesia))
-        } else if hello.run < self.own_hello.run && !is_legacy {
+        } else if hello.run < self.own_hello.run {
             // No message may cross from one run into another.
             Err(CallRefusal::LaterRun(self.own_hello.run))
         } else {
@@ -232,12 +226,6 @@ impl Links {
         direction: Direction,
     ) -> std::io::Result<Endpoint> {
         let socket = Socket::adopt(stream, &self.registry, token(NodeId(hello.from), direction))?;
-        let known_life = hello.credentials.known_life();
-        Ok(Endpoint {
-            socket,
-            life: known_life.life,
-            is_legacy: known_life.is_legacy,
-            silent_upkeeps: 0,
-        })
+        Ok(Endpoint { socket, life: hello.credentials.life, silent_upkeeps: 0 })
     }
 }
