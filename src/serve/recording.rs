@@ -16,6 +16,7 @@ use crate::raft::storage::Recovered;
 use crate::session::following::kept_steps::{KeptSteps, action_bytes};
 use crate::session::{Observer, Simulation, Verdict};
 use crate::sim::check::INVARIANTS;
+use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{Action, NodeView};
 use crate::sim::follow::cluster_file::{ClusterSpec, FirstSnapshot};
 use crate::sim::follow::replayer::{SILENCE_MS, first_state};
@@ -47,8 +48,6 @@ pub struct Recording {
     records: BTreeMap<NodeId, OpenRecord>,
     /// `None` once [`Self::check`] or [`Self::simulation`] has taken it.
     initial_state: Option<InitialState>,
-    /// When the first server began, in milliseconds since 1970.
-    begin_ms: u64,
     opened_at: Instant,
     /// How many inputs have been replayed.
     inputs: u64,
@@ -126,7 +125,6 @@ impl Recording {
             has_other_rules: cluster.setup.rules != recorded_rules,
             records,
             initial_state: Some(InitialState { run: initial_run, fits_play_header }),
-            begin_ms,
             opened_at: Instant::now(),
             inputs: 0,
             end_reason: None,
@@ -193,6 +191,10 @@ impl Recording {
                 fits_play_header: false,
             });
         let mut steps = KeptSteps::new(run, fits_play_header, memory);
+        // If the whole cluster has ended, its stores are what the user wants to see, and a server that is down has none.
+        let has_ended = self.records.values().all(OpenRecord::had_ended);
+        self.replayer.at_last_stop =
+            Some(if has_ended { NodeAction::Pause } else { NodeAction::Crash });
         let result =
             self.replay_all(|replayer| steps.push(replayer.take_actions(), replayer.run(), wanted));
         self.update_end_reason(result.err());
@@ -211,6 +213,7 @@ impl Recording {
             return Err(reason.clone());
         }
         let clock_ms = elapsed_ms(self.opened_at);
+        self.replayer.at_last_stop = Some(NodeAction::Crash);
         let mut actions = Vec::<Action>::new();
         let mut bytes = 0;
         let result = self.refresh().and_then(|()| {
@@ -242,25 +245,26 @@ impl Recording {
                 missing = Some((server, missing_ms / 1000));
             }
         }
+        let is_over = silent.len() == members.len() || self.end_reason.is_some();
+        // A server that is known to be down is shown as down, not as silent.
+        silent.retain(|(id, _)| self.replayer.run().view().node(*id).is_none_or(NodeView::is_up));
         Ok(News {
             actions,
             silences: self.replayer.take_silences(),
             missing,
-            is_over: silent.len() == members.len() || self.end_reason.is_some(),
+            is_over,
             silent: silent.into_iter().map(|(server, ms)| (server, ms / 1000)).collect(),
         })
     }
 
-    /// Returns how long a server has recorded nothing, if it has stopped cleanly or has been silent for [`SILENCE_MS`].
+    /// Returns how long a server has recorded nothing, if it has vanished or has been silent for [`SILENCE_MS`].
     fn silence_ms(&self, server: NodeId, clock_ms: u64) -> Option<u64> {
-        let Some(record) = self.records.get(&server) else {
-            return Some(now_ms().saturating_sub(self.begin_ms)).filter(|ms| *ms >= SILENCE_MS);
+        let silence_ms = match self.records.get(&server) {
+            Some(record) if record.reader.is_at_end() => record.silence_ms(clock_ms),
+            Some(_) => return None,
+            None => now_ms().saturating_sub(self.replayer.last_heard_ms(server)),
         };
-        if !record.reader.is_at_end() {
-            return None;
-        }
-        let has_stopped = record.has_stopped() && !self.replayer.has_items(server);
-        Some(record.silence_ms(clock_ms)).filter(|ms| has_stopped || *ms >= SILENCE_MS)
+        (silence_ms >= SILENCE_MS || self.replayer.has_vanished(server)).then_some(silence_ms)
     }
 
     /// Sets `end_reason` if the replay has failed or a server has stopped recording.

@@ -25,6 +25,7 @@ use crate::raft::snapshot::Snapshot;
 use crate::raft::state::Store;
 use crate::raft::storage::{Recovered, Save};
 use crate::raft::transport::Envelope;
+use crate::sim::explain::wording::processes::ALL_KEYS;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
 use crate::sim::follow::record::{put_read, put_request, read_commands};
@@ -41,8 +42,6 @@ const BATCH_ENTRIES_MAX: u64 = 2048;
 const INFLIGHT_MAX: u64 = 32;
 /// A batch of `SET`s is submitted at this size.
 const BATCH_BYTES: usize = 1 << 20;
-/// The key that a record shows for a read of the whole store.
-const ALL_KEYS: &[u8] = b"*";
 
 #[derive(Debug)]
 pub struct Replica {
@@ -276,6 +275,13 @@ impl Replica {
         self.host.log.trim();
         self.recorder.push(&Item::Stop);
         self.host.answers.extend(self.server.abort_requests());
+        self.host.has_output = true;
+    }
+
+    /// Records that a connection has ended. This is written at once, to show a window that this server is not the one
+    /// that has died.
+    pub fn record_hang_up(&mut self, peer: NodeId) {
+        self.recorder.push(&Item::Down { to: peer });
         self.host.has_output = true;
     }
 

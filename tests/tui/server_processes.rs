@@ -115,7 +115,7 @@ fn events_of_real_servers_are_not_attributed_to_the_user() {
     let silent = Action::Node(NodeSelector::These(vec![NodeId(3)]), NodeAction::Pause);
     window.app.hear_servers(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
-    window.sees("silent").sees("it has recorded nothing for some time").misses("you or the play");
+    window.sees("silent").sees("it records nothing").misses("you or the play");
     // This pause is the user's.
     window.keys("1 P / s1 is paused Enter Enter").sees("you or the play asked for it");
 }

@@ -16,7 +16,7 @@ use crate::serve::disk::{log_reader, snapshot_file};
 use crate::serve::now_ms;
 use crate::sim::cluster::Setup;
 use crate::sim::follow::directive::Directive;
-use crate::sim::follow::replayer::ItemTime;
+use crate::sim::follow::replayer::{ItemTime, SILENCE_MS};
 use crate::sim::follow::{Item, Replayer};
 use anyhow::{Context, Error, Result, anyhow, bail, ensure};
 use std::path::{Path, PathBuf};
@@ -127,9 +127,9 @@ impl OpenRecord {
         self.growth.silence_ms(clock_ms, now_ms().saturating_sub(self.written_ms))
     }
 
-    /// Whether the last start that was read is followed by a clean stop.
-    pub fn has_stopped(&self) -> bool {
-        self.life > 0 && self.stopped_life == self.life
+    /// Whether its server had stopped or fallen silent when the record was opened.
+    pub fn had_ended(&self) -> bool {
+        self.expectation.stopped_life.is_some() || self.silence_ms(0) >= SILENCE_MS
     }
 
     /// Returns when the last frame read was written, and when it was first seen.

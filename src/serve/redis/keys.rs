@@ -4,6 +4,7 @@ use super::cursors::Cursors;
 use super::output::RedisReply;
 use crate::raft::command::KEY_BYTES_MAX;
 use crate::raft::state::Store;
+use crate::sim::explain::wording::processes::ALL_KEYS;
 use std::sync::Arc;
 
 /// One `SCAN` looks at this many keys at most, whatever its `COUNT`.
@@ -49,7 +50,7 @@ impl Query {
     pub fn display_key(&self) -> Arc<[u8]> {
         match self.first_key() {
             Some(key) if (1..=KEY_BYTES_MAX).contains(&key.len()) => Arc::clone(key),
-            _ => b"*"[..].into(),
+            _ => ALL_KEYS.into(),
         }
     }
 

@@ -26,6 +26,7 @@ pub struct Reach {
     up: NodeSet,
     /// The nodes that are up and not paused.
     running: NodeSet,
+    is_replay: bool,
     /// The latest configuration.
     members: Members,
     /// An empty tally over the voters of the *authority*, which is the server with the latest configuration.
@@ -178,6 +179,7 @@ impl Reach {
             uncut_to,
             up: view.nodes().filter(|node| node.is_up()).map(NodeView::id).collect(),
             running: running().map(NodeView::id).collect(),
+            is_replay: view.is_replay(),
             members,
             authority,
             tallies: tallies.collect(),
@@ -375,7 +377,8 @@ impl Reach {
     }
 
     /// The connected components, counting links in either direction and ignoring whether servers run. A component is
-    /// left out if its servers have all been removed and have stopped.
+    /// left out if its servers have all been removed and have stopped. So is a server process that is not running: it has no
+    /// connections, although no link is cut.
     pub fn apart(&self) -> Vec<NodeSet> {
         let mut groups: Vec<NodeSet> = Vec::new();
         for node in (0..self.delivers_to.len()).map(NodeId::at_slot) {
@@ -390,8 +393,9 @@ impl Reach {
             let linked_nodes = linked_groups.iter().flat_map(|group| group.iter());
             groups.push(linked_nodes.chain([node]).collect());
         }
-        let running_or_member = self.running.union(self.members().all());
-        groups.retain(|group| !group.intersection(running_or_member).is_empty());
+        let counted =
+            if self.is_replay { self.running } else { self.running.union(self.members().all()) };
+        groups.retain(|group| !group.intersection(counted).is_empty());
         groups.sort_by_key(|group| group.iter().next());
         groups
     }

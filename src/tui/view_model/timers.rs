@@ -40,7 +40,9 @@ impl TimerRace {
         let timeouts = view.cluster.setup().node.election_ticks;
         let mut scale = timeouts.map_or(1, |(_, longest)| longest);
         let mut timers = Vec::new();
-        for node in view.seen_nodes() {
+        // A silent process may have ended, and then it has no timer.
+        let is_replay = view.is_replay();
+        for node in view.seen_nodes().filter(|node| !is_replay || !node.is_paused()) {
             let Some(own_timer) = node.election_timer() else { continue };
             let (ticks_left, state, length) = match view.facts.runs_out_in(node) {
                 Some(ticks) => (ticks, TimerState::Running, longest_timeout(node, own_timer.drawn)),

@@ -111,7 +111,7 @@ pub(crate) fn loss_reason(
 
 /// Why a server left several requests without an answer.
 pub(crate) fn unanswered_reason(why: UnknownReason) -> String {
-    let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
+    let verb = if why == UnknownReason::Crashed { "went down" } else { "stepped down" };
     format!(
         "it {verb} before it could answer, so the clients do not know what became of their requests"
     )
@@ -129,6 +129,11 @@ fn main_clause(
     wording: Wording,
     declared: Sentence,
 ) -> Sentence {
+    if run.known_actor(event) == Some(Actor::RealServers)
+        && let Some(clause) = processes::describe_event(event, run, wording)
+    {
+        return sentence(clause, "");
+    }
     let is_truncation = |fact: &Fact| matches!(fact, Fact::Node(Event::Truncated { .. }));
     let clause = match event.fact {
         // There is no brief form, because `answers x=5` would seem to give the answer.
@@ -155,7 +160,6 @@ fn main_clause(
         {
             Some("sends the heartbeats or retries that are due".to_owned())
         }
-        _ if run.known_actor(event) == Some(Actor::RealServers) => processes::describe_event(event),
         _ => None,
     };
     clause.map_or(declared, |clause| sentence(clause, ""))

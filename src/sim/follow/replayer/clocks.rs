@@ -17,7 +17,7 @@ impl Replayer {
         let at_ms = self.correct_clock(id, at_ms);
         self.now_ms = self.now_ms.max(at_ms);
         self.advance_ticks();
-        self.update_pauses(id, at_ms);
+        self.pause_others(id, at_ms);
     }
 
     /// Returns the corrected timestamp of a server's next item. If `at_ms` is far behind the replay's time, or far
@@ -77,14 +77,12 @@ impl Replayer {
         }
     }
 
-    /// Resumes the `active` server, which has just recorded an item, and pauses those that have long been silent. A
-    /// silent server's next start reveals whether it had crashed.
-    fn update_pauses(&mut self, active: NodeId, at_ms: u64) {
+    /// Pauses the servers that have not started yet, or have long been silent. `active` has just recorded an item. A silent
+    /// server's next start reveals whether it had crashed.
+    fn pause_others(&mut self, active: NodeId, at_ms: u64) {
         self.server_mut(active).last_item_ms = Some(self.now_ms);
-        if self.node(active).is_ok_and(NodeView::is_paused) {
-            self.act_on_node(active, NodeAction::Resume);
-        }
-        while let Some((server, silent_ms)) = self.find_silent_server(at_ms) {
+        self.server_mut(active).is_missed = false;
+        while let Some((server, silent_ms)) = self.find_silent_server(active, at_ms) {
             let until = self.run.view().now();
             let after = Tick(until.0.saturating_sub(silent_ms / self.tick_ms));
             self.stalls.push(Stall { server, after, until });
@@ -92,15 +90,24 @@ impl Replayer {
         }
     }
 
-    /// Returns a running server that has been silent for too long, and the length of its silence in milliseconds.
-    fn find_silent_server(&self, at_ms: u64) -> Option<(NodeId, u64)> {
+    /// Returns a server that should be paused, and the length of its silence in milliseconds.
+    fn find_silent_server(&self, active: NodeId, at_ms: u64) -> Option<(NodeId, u64)> {
         for (&id, server) in &self.servers {
             let silent_ms = at_ms.saturating_sub(server.last_item_ms.unwrap_or(self.begin_ms));
-            if silent_ms > SILENCE_MS && self.is_running(id) {
+            let is_silent = server.life == 0 || silent_ms > SILENCE_MS;
+            if is_silent && id != active && self.is_running(id) {
                 return Some((id, silent_ms));
             }
         }
         None
+    }
+
+    /// Whether a server counts as silent without waiting for [`SILENCE_MS`]: it has not started, has stopped, or has
+    /// recorded nothing since a peer lost its connection. A server that runs notices such a loss, and records it at once.
+    pub(crate) fn has_vanished(&self, id: NodeId) -> bool {
+        self.servers.get(&id).is_some_and(|server| {
+            server.items.is_empty() && (server.life == 0 || server.has_stopped || server.is_missed)
+        })
     }
 
     /// Pauses a silent server, unless it has queued items. Normally another server's item triggers the pause, but no

@@ -74,6 +74,7 @@ impl Replayer {
         }
         let is_first_start = self.server_mut(id).life == 0;
         self.server_mut(id).life = start.life;
+        self.server_mut(id).has_stopped = false;
         self.update_log_size_offset(id, start.kept_bytes);
         let node = self.node(id)?;
         let hard_state = node.hard_state();

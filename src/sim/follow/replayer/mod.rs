@@ -88,6 +88,10 @@ struct ReplayedServer {
     items: VecDeque<QueuedItem>,
     /// The [`Start::life`] of the process that is being replayed; 0 before the first start.
     life: u64,
+    /// Whether that process has recorded a clean stop.
+    has_stopped: bool,
+    /// Whether a peer has lost its connection to this server since this server's last item.
+    is_missed: bool,
     /// The `Behave` and `Flow` actions for the latest start.
     settings: Vec<NodeAction>,
     /// When it last recorded something.
@@ -105,6 +109,8 @@ impl ReplayedServer {
             id,
             items: VecDeque::new(),
             life: 0,
+            has_stopped: false,
+            is_missed: false,
             settings: Vec::new(),
             last_item_ms: None,
             clock_offset_ms: 0,
@@ -142,6 +148,8 @@ pub struct Replayer {
     stalls: Vec<Stall>,
     /// The server whose record has ended, and why.
     ended: Option<(NodeId, String)>,
+    /// What happens to a server whose record ends with a clean stop. With `None`, it keeps its last state.
+    pub(crate) at_last_stop: Option<NodeAction>,
 }
 
 impl Replayer {
@@ -178,6 +186,7 @@ impl Replayer {
             actions: Vec::new(),
             stalls: Vec::new(),
             ended: None,
+            at_last_stop: None,
         };
         // Nothing may happen by itself: only the records deliver messages, tick clocks and connect links.
         let all_messages = MessageFilter { link: Link { from: None, to: None }, kind: None };
@@ -212,6 +221,11 @@ impl Replayer {
     /// Whether a server's queue needs more items.
     pub(crate) fn wants_items(&self, server: NodeId) -> bool {
         self.servers.get(&server).is_some_and(|server| server.items.len() < QUEUED_ITEMS_MIN)
+    }
+
+    /// When a server last recorded something, or else when it became a member, in milliseconds since 1970.
+    pub(crate) fn last_heard_ms(&self, id: NodeId) -> u64 {
+        self.servers.get(&id).and_then(|server| server.last_item_ms).unwrap_or(self.begin_ms)
     }
 
     pub(crate) fn run(&self) -> &Run {
@@ -278,10 +292,16 @@ impl Replayer {
         }
         let id = server.id;
         let at_ms = server.time_of(next);
-        if matches!(next.item, Item::Start(_)) {
+        let is_start = matches!(next.item, Item::Start(_));
+        if is_start {
             self.server_mut(id).clock_offset_ms = 0;
         }
         self.advance_to(id, at_ms);
+        // A restart ends the silent process, which must not seem to run again first.
+        let is_restart = is_start && self.server_mut(id).life > 0;
+        if !is_restart && self.node(id).is_ok_and(NodeView::is_paused) {
+            self.act_on_node(id, NodeAction::Resume);
+        }
         self.replay_next_item(id).map_err(|why| Divergence { server: id, why })?;
         Ok(true)
     }
@@ -319,7 +339,15 @@ impl Replayer {
                 let directives_offset = 1;
                 self.end_process(id, &start, directives_offset)
             }
-            _ => Ok(()),
+            Some(_) => Ok(()),
+            None => {
+                if self.server_mut(id).has_stopped
+                    && let Some(action) = self.at_last_stop.clone()
+                {
+                    self.act_on_node(id, action);
+                }
+                Ok(())
+            }
         }
     }
 
@@ -371,9 +399,9 @@ impl Replayer {
     fn replay_item(&mut self, id: NodeId, item: Item) -> Result<(), String> {
         match item {
             Item::Start(start) => self.start_process(id, &start)?,
-            // `Ticks(0)` only shows that the server is running. After `Stop`, the server's last state stays visible
-            // until its next start.
-            Item::Ticks(0) | Item::Stop => {}
+            Item::Stop => self.server_mut(id).has_stopped = true,
+            // This only shows that the server is running.
+            Item::Ticks(0) => {}
             Item::Ticks(count) if count > ITEM_TICKS_MAX => {
                 return Err(format!("it has {count} ticks in one item, which is too many"));
             }
@@ -389,6 +417,9 @@ impl Replayer {
                 self.act(Action::Network(NetworkAction::Keep(Some(link_filter(id, to)))));
             }
             Item::Down { to } => {
+                // If that server has hung up first, it has already shown that it runs.
+                let is_unnoticed = !self.is_disconnected(to, id);
+                self.servers.entry(to).and_modify(|peer| peer.is_missed |= is_unnoticed);
                 self.act(Action::Network(NetworkAction::Lose(link_filter(id, to))));
             }
             Item::Statement(text) => {
@@ -412,8 +443,8 @@ impl Replayer {
                 let is_new = self.node(change.node).is_err();
                 self.submit(id, Request::Members(change))?;
                 if is_new {
-                    // Like an initial member, the new server has a stopped clock and no connections. Treat it as last
-                    // heard from now.
+                    // Like an initial member, the new server has a stopped clock and no connections. Its silence counts
+                    // from now.
                     self.server_mut(change.node).last_item_ms = self.server_mut(id).last_item_ms;
                     self.act_on_node(change.node, NodeAction::Clock(0));
                     self.disconnect(|from, to| from == change.node || to == change.node);

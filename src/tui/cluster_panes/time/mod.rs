@@ -340,6 +340,9 @@ impl Canvas<'_> {
                 Intervention::Cut => ("cut".to_owned(), theme.lost()),
                 Intervention::Isolate => ("isolate".to_owned(), theme.lost()),
                 Intervention::Heal => ("heal".to_owned(), theme.text()),
+                Intervention::Crash(server) if view.is_replay() => {
+                    (format!("{server} down"), theme.lost())
+                }
                 Intervention::Crash(server) => (format!("crash {server}"), theme.lost()),
             };
             self.draw_vertical(column, '┊', ':', style);

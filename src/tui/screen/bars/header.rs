@@ -51,7 +51,9 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
     let mut mode = what_if_field(view, area.width);
-    if let Some(name) = mode_name(view, area.width) {
+    // The state of server processes matters more than the mode.
+    let has_room_for_mode = area.width >= WIDTH_WITH_NAME || process_status(view).is_empty();
+    if let Some(name) = mode_name(view, area.width).filter(|_| has_room_for_mode) {
         mode.spans.insert(0, Span::styled(format!("  {name}"), theme.loud().bold()));
     }
     let mode_width = cells(mode.width());
@@ -154,7 +156,7 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
     let stale_leader = stale_leader_field(view).filter(|_| is_wide);
     let process_fields: Vec<_> =
         process_status(view).into_iter().map(|text| Line::styled(text, view.theme.ask())).collect();
-    let mut connectivity = connectivity_field(view);
+    let connectivity = connectivity_field(view);
     let later_fields = stale_leader.iter().chain(&process_fields).chain([&connectivity]);
     let later_width = cells(later_fields.map(|field| field.width() + FIELD_GAP).sum::<usize>());
     let width_after = later_width.saturating_add(ALL_CLEAR_WIDTH_MIN);
@@ -164,16 +166,20 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
     if let Some(badge) = stale_leader {
         pen.line(&badge).skip(1);
     }
+    let warning =
+        view.facts.has_no_quorum().then(|| Line::styled("NO QUORUM", view.theme.lost().bold()));
+    let warning_width = warning.as_ref().map_or(0, |warning| warning.width() + FIELD_GAP);
     let mut gap = 1;
-    // A narrow header keeps only the warning.
-    if view.facts.has_no_quorum() && pen.room() <= cells(connectivity.width()).saturating_add(gap) {
-        connectivity = Line::styled("NO QUORUM", view.theme.lost().bold());
-    }
-    for field in process_fields.into_iter().chain([connectivity]) {
-        if pen.room() > cells(field.width()).saturating_add(gap) {
+    for field in process_fields {
+        if pen.room() > cells(field.width() + warning_width).saturating_add(gap) {
             pen.skip(gap).line(&field);
             gap = 2;
         }
+    }
+    // A narrow header keeps only the warning.
+    let fits = |field: &Line<'_>| pen.room() > cells(field.width()).saturating_add(gap);
+    if let Some(field) = [connectivity].into_iter().chain(warning).find(fits) {
+        pen.skip(gap).line(&field);
     }
 }
 

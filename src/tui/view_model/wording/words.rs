@@ -13,6 +13,7 @@ use crate::sim::check::Invariant;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
+use crate::sim::explain::wording::processes::reads_all_keys;
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
@@ -167,7 +168,7 @@ pub(crate) fn entry_sentence(entry: Entry<'_>, fate: &str) -> String {
 /// A request's status. Red if it is stuck or was refused, or if its outcome will never be known.
 pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let Some((outcome, tick)) = &record.outcome else { return pending_status(view, record) };
-    let mut text = outcome_text(record.node, outcome);
+    let mut text = outcome_text(view, record, outcome);
     let ticks_taken = tick.0.saturating_sub(record.asked.0);
     if *outcome == Outcome::Ok && ticks_taken > 0 {
         text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
@@ -178,8 +179,11 @@ pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'s
 }
 
 /// An outcome stays on the screen while the cluster moves on, so it is in the past tense.
-fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
-    let server = node.map_or("nobody".to_owned(), |node| node.to_string());
+fn outcome_text(view: &View<'_>, record: &RequestRecord, outcome: &Outcome) -> String {
+    let server = record.node.map_or("nobody".to_owned(), |node| node.to_string());
+    let is_of_processes = view.is_replay() || view.simulation.news_of_servers().is_some();
+    // A server process may also have stopped cleanly.
+    let crashed = if is_of_processes { "went down" } else { "crashed" };
     match outcome {
         Outcome::Ok => "ok".to_owned(),
         Outcome::Value(value) => format!("value {}", clipped_for_line(value)),
@@ -189,6 +193,7 @@ fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
         Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
         Outcome::Seen { value, applied, proof } => {
             let value = match value {
+                _ if is_of_processes && reads_all_keys(&record.what) => "answered".to_owned(),
                 Some(value) => format!("value {}", clipped_for_line(value)),
                 None => "no such key".to_owned(),
             };
@@ -204,12 +209,12 @@ fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
         Outcome::NotTransferred(failure) => match failure {
             TransferFailure::Ended => format!("unknown: {server} stopped waiting"),
             TransferFailure::OtherLeads(leader) => format!("unknown: {leader} took over instead"),
-            TransferFailure::Crashed => format!("unknown: {server} crashed"),
+            TransferFailure::Crashed => format!("unknown: {server} {crashed}"),
         },
         Outcome::Unknown(UnknownReason::StoppedLeading) => {
             format!("no answer: {server} stepped down")
         }
-        Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} crashed"),
+        Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} {crashed}"),
     }
 }
 
