@@ -15,7 +15,8 @@ mod support;
 mod cli;
 mod judge;
 mod raft;
-#[cfg(unix)]
+// On other systems, every client would need the password.
+#[cfg(target_os = "linux")]
 mod serve;
 mod session;
 mod sim;

@@ -125,8 +125,9 @@ pub enum CliCommand {
     Judge(JudgeArgs),
     /// Run a server process of a cluster, for Redis clients
     ///
-    /// Only local clients can connect, but any local user can. The server's record of its inputs holds all keys and
-    /// values. Anyone who has the file `cluster` can speak for any server. On Windows, it needs WSL.
+    /// A new cluster starts once all its founders run. Only local clients can connect. Those of other users, and all on
+    /// macOS, need the password in the file `password`. Anyone who has the file `cluster` can speak for any server. On
+    /// Windows, it needs WSL.
     Serve(ServeArgs),
     /// List the lessons and challenges, or print a worksheet or a guide
     Lessons(LessonsArgs),
@@ -156,6 +157,8 @@ pub enum CliCommand {
     /// It has a new secret, so the old servers cannot join it. Each machine needs the file `cluster` and its server's folder.
     Restore(RestoreArgs),
     /// Record a new run: delete a cluster's records, but not its store
+    ///
+    /// It refuses if a stopped server's log or snapshot is damaged, because the records may then be the last copy.
     NewRun(DataArgs),
     /// Show what a write-ahead log file holds, and verify it
     ///

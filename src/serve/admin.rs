@@ -1,20 +1,27 @@
 //! Sends administrative requests to a running cluster: to change its members or its leader, to begin new records, or to
 //! get a backup.
 //!
-//! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask.
+//! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask. A
+//! signature does not name its receiver, so another user's listener could relay it. Such a listener gets no request.
 
 use super::advice::LOST_MAJORITY;
-use super::disk::space::StoppedServers;
+use super::appeal;
+use super::disk::files::cannot;
+use super::disk::last_copy::StoppedServers;
 use super::disk::{cluster_file, folder};
+use super::identity::Amnesia;
 use super::peers::admin_call::{
     AdminReply, AdminRequest, AdminStatus, BACKUP_TIMEOUT, Change, Member, MemberList,
 };
 use super::peers::handshake::{Call, CallReply, ClusterKey, Greeting};
 use super::socket;
+use super::socket_owner::Ends;
 use crate::raft::ids::{NODES_MAX, NodeId, NodeSet};
 use crate::sim::follow::cluster_file::{ClusterSpec, read_address};
-use std::io::ErrorKind;
+use anyhow::Context;
+use std::io::{self, ErrorKind};
 use std::net::TcpStream;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -40,10 +47,14 @@ pub enum AdminError {
 pub struct Admin {
     data_dir: PathBuf,
     pub(super) cluster: ClusterSpec,
+    /// The user id that owns the file `cluster`.
+    owner: u32,
     /// Where servers may listen, the most promising first.
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.
     foreign_address: Option<String>,
+    /// Why a local listener was not trusted during the last `fetch_members`.
+    distrust: Option<String>,
     /// An address whose server hung up during the last `fetch_members`. Servers with an older handshake do that.
     legacy_address: Option<String>,
 }
@@ -53,6 +64,8 @@ impl Admin {
     /// cluster's first members), and any server that they name.
     pub fn open(data: &Path) -> Result<Self, AdminError> {
         let cluster = cluster_file::require(data).map_err(to_refusal)?;
+        let path = data.join("cluster");
+        let metadata = path.metadata().with_context(cannot("read", &path)).map_err(to_refusal)?;
         let mut addresses = Vec::new();
         for id in folder::local_servers(data) {
             match cluster.addresses.get(id.slot()) {
@@ -64,8 +77,10 @@ impl Admin {
         let mut admin = Self {
             data_dir: data.to_owned(),
             cluster,
+            owner: metadata.uid(),
             contacts: Vec::new(),
             foreign_address: None,
+            distrust: None,
             legacy_address: None,
         };
         for address in addresses {
@@ -105,11 +120,12 @@ impl Admin {
     }
 
     /// Deletes the servers' input records, so that a new recording (a *run*) begins. Returns `false` if no server is
-    /// running.
+    /// running. Refuses if a stopped server's log or snapshot is damaged, because the records may then be the last copy.
     ///
     /// One running server is told to restart within its process, and the others do the same when they next connect to
     /// it. The records of stopped servers in this folder are deleted directly.
     pub fn new_run(&mut self) -> Result<bool, AdminError> {
+        let stopped = StoppedServers::lock(&self.data_dir, &self.cluster).map_err(to_refusal)?;
         let mut has_begun = false;
         for address in self.contacts.clone() {
             if self.ask(&address, AdminRequest::NewRun).is_ok() {
@@ -117,7 +133,6 @@ impl Admin {
                 break;
             }
         }
-        let stopped = StoppedServers::lock(&self.data_dir).map_err(to_refusal)?;
         if !has_begun && !stopped.are_all_stopped {
             return Err(self.no_answer_error());
         }
@@ -140,6 +155,15 @@ impl Admin {
             .fetch_members()
             .map_err(|error| AdminError::Unavailable(format!("{error_prefix}: {error}")))?;
         if let Some(member) = reply.member(server) {
+            // Only a server that has run gets a vote, and its folder has held its address since then.
+            if member.is_voter {
+                let peer = NodeId(reply.list.reported_by);
+                return Err(AdminError::Refused(appeal::explain(
+                    server,
+                    peer,
+                    Amnesia::LostFolder,
+                )));
+            }
             return Ok(member.address.clone());
         }
         if !reply.is_authoritative() {
@@ -172,6 +196,7 @@ impl Admin {
         let mut asked_addresses = Vec::new();
         let mut last_report = None;
         self.legacy_address = None;
+        self.distrust = None;
         while let Some(address) =
             self.contacts.iter().find(|contact| !asked_addresses.contains(*contact)).cloned()
         {
@@ -185,7 +210,8 @@ impl Admin {
                 last_report = Some(MembersReport { address, reply });
             }
         }
-        last_report.ok_or_else(|| self.no_answer_error())
+        // The listener that was not trusted may be the leader, so it would be wrong to report that there is none.
+        last_report.filter(|_| self.distrust.is_none()).ok_or_else(|| self.no_answer_error())
     }
 
     /// Repeats a change request until it is done, is refused or times out.
@@ -224,7 +250,7 @@ impl Admin {
             self.fetch_again(&mut report);
         }
         let mut reason = describe_obstacle(&report.reply);
-        if report.reply.list.leader.is_none() {
+        if report.reply.list.leader.is_none() && report.reply.list.awaited_founders.is_empty() {
             reason = format!("{reason}. {LOST_MAJORITY}");
         }
         Err(AdminError::Unavailable(if has_begun {
@@ -319,23 +345,24 @@ impl Admin {
         address: &str,
         request: AdminRequest,
     ) -> Result<(TcpStream, AdminReply), Unanswered> {
-        let mut stream = socket::connect(address, CONNECT_TIMEOUT, ANSWER_TIMEOUT)
-            .map_err(|_| Unanswered { may_have_arrived: false })?;
-        let key = ClusterKey::of(&self.cluster);
-        let answer =
-            match Greeting::exchange(&mut stream).and_then(|greeting| greeting.call(&mut stream, key, &Call::Admin(request))) {
-                Ok(CallReply::Admin(answer)) => answer,
-                Ok(_) => {
-                    self.foreign_address = Some(address.to_owned());
-                    return Err(Unanswered { may_have_arrived: false });
-                }
-                Err(error) => {
-                    if error.kind() == ErrorKind::Unsupported {
-                        self.legacy_address = Some(address.to_owned());
-                    }
-                    return Err(Unanswered { may_have_arrived: true });
-                }
-            };
+        let not_sent = |_| Unanswered { may_have_arrived: false };
+        let mut stream =
+            socket::connect(address, CONNECT_TIMEOUT, ANSWER_TIMEOUT).map_err(not_sent)?;
+        let greeting = Greeting::exchange(&mut stream).map_err(|error| {
+            if error.kind() == ErrorKind::Unsupported {
+                self.legacy_address = Some(address.to_owned());
+            }
+            not_sent(error)
+        })?;
+        // The listener's socket has an owner only now that the connection is accepted.
+        self.check_listener(&stream, address).map_err(not_sent)?;
+        let reply =
+            greeting.call(&mut stream, ClusterKey::of(&self.cluster), &Call::Admin(request));
+        let CallReply::Admin(answer) = reply.map_err(|_| Unanswered { may_have_arrived: true })?
+        else {
+            self.foreign_address = Some(address.to_owned());
+            return Err(Unanswered { may_have_arrived: false });
+        };
         for member in &answer.list.members {
             if answer.list.leader == Some(member.number) {
                 self.contacts.retain(|address| *address != member.address);
@@ -346,6 +373,31 @@ impl Admin {
         Ok((stream, answer))
     }
 
+    /// Fails if the other end of an accepted connection is on this machine, and is not known to belong to the owner of the
+    /// file `cluster`. On a system that cannot tell who owns a socket, every listener is trusted.
+    fn check_listener(&mut self, stream: &TcpStream, address: &str) -> io::Result<()> {
+        let ends = Ends::of(stream)?;
+        if !ends.is_local() {
+            return Ok(());
+        }
+        let can_tell = ends.local_owner().is_some();
+        let user = match ends.remote_owner() {
+            Some(user) if user == self.owner => return Ok(()),
+            Some(user) => format!("user {user}"),
+            // A server that has hung up has no owner either.
+            None if has_hung_up(stream)? => return Err(ErrorKind::ConnectionReset.into()),
+            None if !can_tell => return Ok(()),
+            None => "an unknown user".to_owned(),
+        };
+        self.distrust = Some(format!(
+            "the program at {address} belongs to {user}, but {} belongs to user {}. It could misuse a request, so it \
+             got none. If it is one of your servers, run it as the owner of that file",
+            self.data_dir.join("cluster").display(),
+            self.owner
+        ));
+        Err(ErrorKind::PermissionDenied.into())
+    }
+
     fn add_contact(&mut self, address: &str) {
         if !self.contacts.iter().any(|contact| contact == address) {
             self.contacts.push(address.to_owned());
@@ -353,6 +405,9 @@ impl Admin {
     }
 
     fn no_answer_error(&self) -> AdminError {
+        if let Some(reason) = &self.distrust {
+            return AdminError::Refused(reason.clone());
+        }
         let advice = "If the founders have been replaced, name a member with --join";
         match &self.foreign_address {
             Some(address) => AdminError::Refused(format!(
@@ -375,6 +430,14 @@ struct MembersReport {
 /// A request that got no usable reply. If it may have arrived, the server may have acted on it.
 struct Unanswered {
     may_have_arrived: bool,
+}
+
+/// Whether the listener has closed or reset a connection on which it has nothing to send.
+fn has_hung_up(stream: &TcpStream) -> io::Result<bool> {
+    stream.set_nonblocking(true)?;
+    let is_silent = stream.peek(&mut [0]).is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
+    stream.set_nonblocking(false)?;
+    Ok(!is_silent)
 }
 
 /// Refuses to add a server at another member's address, however it is spelled. The leader only compares spellings,

@@ -29,6 +29,7 @@ use super::peers::links::{self, Delivery, Freshness, Links, PeerNotice};
 use super::peers::mail::PeerMail;
 use super::peers::transfer::ReceivedSnapshot;
 use super::redis::clients::{Backend, Clients};
+use super::redis::password::Password;
 use super::replica::{Environment, Replica};
 use super::roll_call::RollCall;
 use super::{Exit, Options, UPKEEP_PERIOD, appeal};
@@ -124,6 +125,7 @@ impl EventLoop {
         folder: Folder,
         replica: Replica,
         env: Environment,
+        password: Password,
         options: &Options,
     ) -> Result<Self> {
         let poll = Poll::new()?;
@@ -152,7 +154,7 @@ impl EventLoop {
             Compactor::new(options.log_bytes, capacity, mailbox.wrapping(Mail::Compactor));
         Ok(Self {
             compactor,
-            clients: Clients::new(descriptors.clients, options.store_bytes),
+            clients: Clients::new(descriptors.clients, options.store_bytes, password),
             roll_call: RollCall::new(2 * links.timeout()),
             backup_sender: BackupSender::default(),
             handover: None,
@@ -351,6 +353,9 @@ impl EventLoop {
     }
 
     fn tick(&mut self) {
+        if self.links.founding.is_waiting() {
+            return;
+        }
         self.replica.tick();
         if let Some(learner) = membership::promote(&mut self.replica, &self.links) {
             self.env
@@ -432,7 +437,8 @@ impl EventLoop {
     ) -> Result<Option<LifeEnd>> {
         if let Call::Snapshot(_, offer) = &caller.call
             && caller.is_signed
-            && self.compactor.admit_snapshot(&self.replica, offer.length) != LogRoom::Enough
+            && (self.links.founding.is_waiting()
+                || self.compactor.admit_snapshot(&self.replica, offer.length) != LogRoom::Enough)
         {
             return Ok(None);
         }

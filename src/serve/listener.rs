@@ -10,6 +10,7 @@ use super::peers::handshake::{self, Caller, ClusterKey};
 use super::peers::links;
 use super::redis::clients::Clients;
 use super::socket::{self, Socket};
+use super::socket_owner::Ends;
 use mio::event::Event;
 use mio::net::TcpListener;
 use mio::{Interest, Registry, Token};
@@ -144,10 +145,7 @@ impl Listener {
     }
 
     fn admit(&mut self, stream: mio::net::TcpStream, clients: &Clients) -> io::Result<()> {
-        let peer_ip = stream.peer_addr()?.ip().to_canonical();
-        let local_ip = stream.local_addr()?.ip().to_canonical();
-        // A local client that calls one of this machine's addresses also comes from that address.
-        let is_local = peer_ip.is_loopback() || peer_ip == local_ip;
+        let is_local = ends_of(&stream)?.is_local();
         let token = self.next_token;
         self.next_token += 1;
         let socket = Socket::register(stream, &self.registry, Token(token))?;
@@ -187,7 +185,8 @@ impl Listener {
             }
             Ok(_) => {
                 if let Some(socket) = self.silent.remove(&token) {
-                    clients.insert(token, socket);
+                    let is_trusted = is_from_own_user(&socket.stream);
+                    clients.insert(token, socket, is_trusted);
                 } else if let Some(connection) = self.lobby.get_mut(&token) {
                     connection.refuse();
                 }
@@ -223,6 +222,17 @@ impl Listener {
         };
         self.mailbox.spawn(accept, identity);
     }
+}
+
+fn ends_of(stream: &mio::net::TcpStream) -> io::Result<Ends> {
+    Ok(Ends { local: stream.local_addr()?, remote: stream.peer_addr()? })
+}
+
+/// Whether the system says that the client's socket belongs to this process's user.
+fn is_from_own_user(stream: &mio::net::TcpStream) -> bool {
+    let owner = ends_of(stream).ok().and_then(Ends::remote_owner);
+    // If the connection was reset meanwhile, the lookup may have found a later one between the same ports.
+    owner == Some(rustix::process::geteuid().as_raw()) && stream.peer_addr().is_ok()
 }
 
 impl LobbyEntry {

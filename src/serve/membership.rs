@@ -45,7 +45,7 @@ impl Membership<'_> {
             list: member_list(node, self.links),
             handshake: handshake::VERSION,
             next_number: Some(self.links.directory.next_number().0),
-            obstacle: obstacle(node),
+            obstacle: self.links.founding.describe().or_else(|| obstacle(node)),
             sends_backups: true,
         }
     }
@@ -238,6 +238,7 @@ fn member_list(node: &RaftNode, links: &Links) -> MemberList {
         reported_by: node.id().0,
         leader: node.leader().filter(|leader| alive.contains(*leader)).map(|leader| leader.0),
         members: members.all().iter().map(member).collect(),
+        awaited_founders: links.founding.awaited().iter().map(|founder| founder.0).collect(),
     }
 }
 

@@ -59,6 +59,7 @@ mod replica;
 mod roll_call;
 mod sizes;
 mod socket;
+mod socket_owner;
 
 pub use admin::{Admin, AdminError};
 pub use backup::Backup;
@@ -75,6 +76,7 @@ use disk::inspection::Inspection;
 use disk::space::advice_if_log_fills_disk;
 use event_loop::{EventLoop, Mail};
 use mailbox::Mailbox;
+use redis::password::Password;
 use replica::{Environment, Replica};
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -99,7 +101,8 @@ pub struct Options {
     pub seed: Option<u64>,
     /// A member that a new server can ask for its own address, in case no founder answers.
     pub join: Option<String>,
-    /// Accept a folder that was moved after a crash, or new addresses of the founders.
+    /// Accept a folder that was moved after a crash, or new addresses of the founders. If the log has lost writes, a
+    /// copy of the folder is kept.
     pub moved: bool,
     /// The store's size limit, beyond which a leader refuses writes. It counts keys, values, and 128 bytes per key.
     pub store_bytes: u64,
@@ -217,9 +220,14 @@ impl ServerProcess {
                 "{id} runs without the rule {rule}, which the file `cluster` switches off: Raft's guarantees may not hold"
             ));
         }
+        let password = Password::of(cluster.secret, &data_dir);
+        if let Err(error) = password.save() {
+            notifier
+                .warn(format!("{id} starts, but could not save the clients' password: {error:#}"));
+        }
         let env = Environment { cluster, record_bytes: options.record_bytes, notifier };
         let replica = Replica::start(files, &mut folder, &env)?;
-        EventLoop::new(socket, &address, folder, replica, env, options).map(Self)
+        EventLoop::new(socket, &address, folder, replica, env, password, options).map(Self)
     }
 
     pub fn stopper(&self) -> Stopper {

@@ -146,6 +146,9 @@ fn a_follower_redirects_to_the_leader_and_lists_live_replicas_or_says_clusterdow
     assert!(said.contains("\r\ncluster_enabled:1\r\n\r\n# Keyspace"), "{said}");
     assert!(said.contains("\r\nloading:0\r\n"), "{said}");
     cluster.start_server(2);
+    cluster.start_server(3);
+    cluster.write_and_wait_until_applied();
+    cluster.kill(3);
     cluster.set("x", "5");
     wait_for("a redirection to s2", || {
         cluster.change_members("lead 2");

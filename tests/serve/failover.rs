@@ -56,14 +56,14 @@ fn ioredis_writes_again_after_the_leader_is_killed() {
 }
 
 /// A command for Python or Node.js that finds the clients that `.ci/run` installs.
-fn interpreter_command(interpreter: &str) -> Command {
+pub fn interpreter_command(interpreter: &str) -> Command {
     let mut command = clean_command(interpreter);
     command.envs(inherited(&["PYTHONPATH", "NODE_PATH"]));
     command
 }
 
 /// Whether `import` succeeds. If not, the test is reported as left out.
-fn can_run([interpreter, option]: [&str; 2], import: &str, client: &str) -> bool {
+pub fn can_run([interpreter, option]: [&str; 2], import: &str, client: &str) -> bool {
     let output = interpreter_command(interpreter).args([option, import]).output_or_timeout();
     let is_installed = output.is_ok_and(|output| output.status.success());
     if !is_installed {

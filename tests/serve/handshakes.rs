@@ -1,9 +1,9 @@
-//! The handshake between servers. The tests speak for s2: as each earlier release does, and as a stranger.
+//! The handshake between servers. The tests speak for s2: as a peer, as earlier releases do, and as a stranger.
 
 use super::upgrade::handshake_1_cluster;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis;
-use crate::support::wait::{Deadline, TIMEOUT, wait_for};
+use crate::support::wait::{TIMEOUT, wait_for};
 use granary::follow::ClusterFile;
 use granary::ids::{Index, NodeId, Term};
 use granary::transport::{
@@ -16,17 +16,17 @@ use std::io::{self, Read, Write};
 use std::net::{TcpListener, TcpStream};
 
 const OPENING_BYTES: usize = 53;
-/// The offsets in an opening. Version 1 has a verdict and a checksum where the others have their nonce.
+/// The offsets in an opening.
 const VERSION: usize = 5;
 const NONCE: usize = 8;
-const VERDICT: usize = 8;
-const CHECKSUM: usize = 9;
 
 /// The cluster's secret, and the checksum that gives half of it away.
 #[derive(Clone, Copy)]
 struct Secret {
     word: u64,
     checksum: u32,
+    /// The checksum of version 3, which leaves out the secret.
+    safe_checksum: u32,
 }
 
 impl Secret {
@@ -34,7 +34,9 @@ impl Secret {
         let text =
             fs::read_to_string(cluster.data_dir().join("cluster")).expect("the file is there");
         let file = ClusterFile::read(&text).expect("it is a cluster's file");
-        Self { word: file.word, checksum: crc32fast::hash(file.to_string().as_bytes()) }
+        let checksum = |file: &ClusterFile| crc32fast::hash(file.to_string().as_bytes());
+        let safe_checksum = checksum(&ClusterFile { word: 0, ..file.clone() });
+        Self { word: file.word, checksum: checksum(&file), safe_checksum }
     }
 
     fn is_in(self, bytes: &[u8]) -> bool {
@@ -89,24 +91,27 @@ fn write_json(stream: &mut TcpStream, value: &Value, word: u64, nonce: [u8; 8]) 
     stream.write_all(&[&length.to_le_bytes()[..], &hasher.finish().to_le_bytes(), &json].concat())
 }
 
-fn call_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> Value {
-    connect_in_version_2(cluster, word, call).1
+/// Calls s1 once. Fails if it hangs up.
+fn try_call(
+    cluster: &Cluster,
+    version: u8,
+    word: u64,
+    call: &Value,
+) -> io::Result<(TcpStream, Value)> {
+    let mut stream = redis::connect(cluster.address(1))?;
+    let mut opening = [&b"\0GRAN"[..], &[version]].concat();
+    opening.resize(OPENING_BYTES, 0);
+    stream.write_all(&opening)?;
+    let nonce = read(&mut stream)?;
+    write_json(&mut stream, call, word, nonce)?;
+    read_json(&mut stream).map(|reply| (stream, reply))
 }
 
-fn connect_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> (TcpStream, Value) {
-    let attempt = || {
-        let mut stream = redis::connect(cluster.address(1))?;
-        let mut opening = b"\0GRAN\x02".to_vec();
-        opening.resize(OPENING_BYTES, 0);
-        stream.write_all(&opening)?;
-        let nonce = read(&mut stream)?;
-        write_json(&mut stream, call, word, nonce)?;
-        read_json(&mut stream).map(|reply| (stream, reply))
-    };
-    wait_for("a version 2 handshake", || attempt().ok())
+fn call(cluster: &Cluster, version: u8, word: u64, call: &Value) -> (TcpStream, Value) {
+    wait_for("a handshake", || try_call(cluster, version, word, call).ok())
 }
 
-fn hello_in_version_2(checksum: u32) -> Value {
+fn hello(checksum: u32) -> Value {
     let began_with = json!({"term": 0, "index": 0});
     let credentials = json!({"folder": 7, "life": 1, "lineage": [7], "began_with": began_with});
     json!({"from": 2, "to": 1, "cluster": checksum, "credentials": credentials, "address": "", "run": 0})
@@ -127,132 +132,78 @@ fn hello_in_version_1(checksum: u32) -> Vec<u8> {
     [&b"\0GRAN\x01\0\0\0"[..], &checksum.to_le_bytes(), &numbers].concat()
 }
 
-fn call_in_version_1(cluster: &Cluster, checksum: u32) -> [u8; OPENING_BYTES] {
-    let attempt = || {
-        let mut stream = redis::connect(cluster.address(1))?;
-        stream.write_all(&hello_in_version_1(checksum))?;
-        read(&mut stream)
-    };
-    wait_for("a version 1 handshake", || attempt().ok())
-}
-
-/// Reads from a link until a message comes, which is not a keepalive.
-fn wait_for_message(stream: &mut TcpStream) -> io::Result<()> {
-    let deadline = Deadline::start();
-    while read::<8>(stream)? == [0; 8] {
-        deadline.check("a message other than a keepalive");
-    }
-    Ok(())
-}
-
-/// Hangs up on all versions but one, and gives `reply` in that one; s1 must not tell its secret in several attempts.
-fn assert_learns_nothing(
-    listener: &TcpListener,
-    secret: Secret,
-    version: u8,
-    word: u64,
-    reply: &Value,
-) {
-    let mut calls = 0;
-    take_calls(listener, |stream, opening| {
-        calls += 1;
-        assert!(!secret.is_in(&opening), "version {version}: {opening:?}");
-        if opening[VERSION] == version {
-            stream.write_all(&[1; 8])?;
-            let call = read_json(stream)?.to_string();
-            assert!(!secret.is_in(call.as_bytes()), "version {version}: {call}");
-            write_json(stream, reply, word, read(&mut &opening[NONCE..])?)?;
-        }
-        Ok((calls > 3).then_some(()))
-    });
-}
-
 #[test]
-fn a_listener_that_has_not_proved_to_be_an_earlier_release_of_the_peer_learns_nothing() {
-    let mut cluster = Cluster::stopped(2);
-    let listener = listen_as_s2(&mut cluster);
-    let secret = Secret::of(&cluster);
-    let guess = !secret.word;
-    for version in [0, 3, 2] {
-        assert_learns_nothing(&listener, secret, version, guess, &members_reported_by(2));
-    }
-    // These replies are genuine, but come from another server, and from one that has been upgraded.
-    assert_learns_nothing(&listener, secret, 2, secret.word, &members_reported_by(3));
-    let mut upgraded = call_in_version_2(&cluster, secret.word, &json!({"admin": "list"}));
-    upgraded["admin"]["list"]["reported_by"] = json!(2);
-    assert_learns_nothing(&listener, secret, 2, secret.word, &upgraded);
-}
-
-#[test]
-fn a_peer_that_speaks_version_2_is_called_and_accepted() {
-    let mut cluster = Cluster::stopped(2);
-    let listener = listen_as_s2(&mut cluster);
-    let secret = Secret::of(&cluster);
-    let hello = hello_in_version_2(secret.checksum);
-    take_calls(&listener, |stream, opening| {
-        if opening[VERSION] != 2 {
-            return Ok(None);
-        }
-        let nonce = read(&mut &opening[NONCE..])?;
-        stream.write_all(&[1; 8])?;
-        let call = read_json(stream)?;
-        if call.get("admin").is_some() {
-            return write_json(stream, &members_reported_by(2), secret.word, nonce).map(|()| None);
-        }
-        assert_eq!(call["link"]["cluster"], secret.checksum);
-        write_json(stream, &json!({"peer": hello}), secret.word, nonce)?;
-        wait_for_message(stream).map(Some)
-    });
-    let reply = call_in_version_2(&cluster, secret.word, &json!({"link": hello}));
-    assert_eq!(reply["peer"]["cluster"], secret.checksum);
-    for (word, checksum) in [(!secret.word, secret.checksum), (secret.word, !secret.checksum)] {
-        let call = json!({"link": hello_in_version_2(checksum)});
-        assert_eq!(call_in_version_2(&cluster, word, &call), json!({"refused": "other-cluster"}));
-    }
-}
-
-#[test]
-fn the_unsigned_handshake_is_spoken_with_a_founder_until_it_has_signed() {
+fn a_listener_learns_nothing_even_from_a_server_whose_folder_spoke_handshake_1() {
     let mut cluster = handshake_1_cluster();
     let listener = listen_as_s2(&mut cluster);
     let secret = Secret::of(&cluster);
-    take_calls(&listener, |stream, opening| {
-        if opening[VERSION] != 1 {
-            return Ok(None);
-        }
-        assert!(opening[CHECKSUM..].starts_with(&secret.checksum.to_le_bytes()));
-        stream.write_all(&hello_in_version_1(secret.checksum))?;
-        wait_for_message(stream).map(Some)
-    });
-    let accepted = call_in_version_1(&cluster, secret.checksum);
-    assert!(accepted[VERDICT] == 0 && secret.is_in(&accepted), "{accepted:?}");
-    let refused = call_in_version_1(&cluster, !secret.checksum);
-    assert!(refused[VERDICT] == 1 && !secret.is_in(&refused), "{refused:?}");
+    // The listener hangs up at once, answers as a stranger, and answers as a server with handshake 2.
+    for word in [None, Some(!secret.word), Some(secret.word)] {
+        let mut calls = 0;
+        take_calls(&listener, |stream, opening| {
+            calls += 1;
+            assert!(opening[VERSION] == 3 && !secret.is_in(&opening), "{opening:?}");
+            if let Some(word) = word {
+                stream.write_all(&[1; 8])?;
+                let call = read_json(stream)?.to_string();
+                assert!(!secret.is_in(call.as_bytes()), "{call}");
+                write_json(stream, &members_reported_by(2), word, read(&mut &opening[NONCE..])?)?;
+            }
+            Ok((calls > 2).then_some(()))
+        });
+    }
+}
 
-    drop(listener);
-    cluster.start_server(2);
-    cluster.set("x", "5");
-    cluster.stop();
-    let listener = listen_as_s2(&mut cluster);
-    assert_learns_nothing(&listener, secret, 0, 0, &Value::Null);
-    assert_eq!(call_in_version_1(&cluster, secret.checksum)[VERDICT], 1);
+#[test]
+fn a_caller_with_an_older_handshake_gets_no_link_but_may_administer() {
+    let mut cluster = handshake_1_cluster();
+    let _listener = listen_as_s2(&mut cluster);
+    let secret = Secret::of(&cluster);
+    assert_eq!(redis::exchange(cluster.address(1), &hello_in_version_1(secret.checksum)), b"");
+    for checksum in [secret.checksum, secret.safe_checksum] {
+        assert!(try_call(&cluster, 2, secret.word, &json!({"link": hello(checksum)})).is_err());
+    }
+    // 0.1.15 calls in version 2, and needs these fields.
+    let (_, reply) = call(&cluster, 2, secret.word, &json!({"admin": "list"}));
+    assert_eq!(reply["admin"]["handshake"], 3);
+    assert_eq!(reply["admin"]["sends_backups"], true);
+}
+
+#[test]
+fn a_link_needs_the_secret_and_the_same_file_cluster() {
+    let mut cluster = Cluster::stopped(2);
+    let _listener = listen_as_s2(&mut cluster);
+    let Secret { word, safe_checksum, .. } = Secret::of(&cluster);
+    let reply = |word, checksum| call(&cluster, 3, word, &json!({"link": hello(checksum)})).1;
+    assert_eq!(reply(word, safe_checksum)["peer"]["cluster"], safe_checksum);
+    assert_eq!(reply(!word, safe_checksum), json!({"refused": "other-cluster"}));
+    assert_eq!(reply(word, !safe_checksum), json!({"refused": "other-cluster"}));
 }
 
 /// Whether s1 accepts the current folder of s2, after an old copy has sent it this message.
 fn accepts_current_folder_after(message: Message) -> bool {
     let mut cluster = Cluster::stopped(2);
-    let _listener = listen_as_s2(&mut cluster);
+    let listener = listen_as_s2(&mut cluster);
     let secret = Secret::of(&cluster);
-    let mut call = json!({"link": hello_in_version_2(secret.checksum)});
+    let hello = hello(secret.safe_checksum);
+    let mut link_call = json!({"link": hello});
     let frame = wire::encode(&Envelope { from: NodeId(2), to: NodeId(1), term: Term(5), message });
-    wait_for("s1 to adopt the term", || {
-        let (mut link, _) = connect_in_version_2(&cluster, secret.word, &call);
-        link.write_all(&[&1_u64.to_le_bytes()[..], &frame].concat()).ok()?;
-        (cluster.info_number(1, "term") == 5).then_some(())
+    let mut number = 0_u64;
+    take_calls(&listener, |stream, opening| {
+        // s1 takes no messages until s2 has accepted its call.
+        stream.write_all(&[1; 8])?;
+        read_json(stream)?;
+        write_json(stream, &json!({"peer": hello}), secret.word, read(&mut &opening[NONCE..])?)?;
+        let (mut link, _) = call(&cluster, 3, secret.word, &link_call);
+        number += 1;
+        link.write_all(&[&number.to_le_bytes()[..], &frame].concat())?;
+        // This ends when s1 gives up the silent link.
+        link.read_to_end(&mut Vec::new())?;
+        Ok((cluster.info_number(1, "term") == 5).then_some(()))
     });
-    call["link"]["credentials"]["lineage"] = json!([123_456]);
-    call["link"]["credentials"]["began_with"] = json!({"term": 5, "index": 3});
-    call_in_version_2(&cluster, secret.word, &call).get("peer").is_some()
+    link_call["link"]["credentials"]["lineage"] = json!([123_456]);
+    link_call["link"]["credentials"]["began_with"] = json!({"term": 5, "index": 3});
+    call(&cluster, 3, secret.word, &link_call).1.get("peer").is_some()
 }
 
 #[test]

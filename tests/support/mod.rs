@@ -19,7 +19,7 @@ pub mod preload;
 pub mod process;
 #[cfg(unix)]
 pub mod pty;
-#[cfg(unix)]
+#[cfg(target_os = "linux")]
 pub mod servers;
 pub mod shell;
 pub mod terminal_emulator;

@@ -4,7 +4,7 @@ use super::serve_args::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::output::{self, Output};
 use anyhow::{Context, Result};
-use granary::ids::NodeId;
+use granary::ids::{NodeId, NodeSet};
 use granary::serve::{Admin, AdminError, Exit, MemberList, Notice, Options, ServerProcess};
 use granary::text::visible;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM, SIGXFSZ};
@@ -184,9 +184,10 @@ fn member_table(list: &MemberList) -> Vec<String> {
             "leader"
         } else if !member.is_voter {
             "learner"
-        } else if has_leader {
+        } else if has_leader && member.is_reachable {
             "follower"
         } else {
+            // No leader can tell what this server is doing.
             "voter"
         };
         let mut lag = member.lag.map_or_else(|| "?".to_owned(), |lag| lag.to_string());
@@ -197,7 +198,15 @@ fn member_table(list: &MemberList) -> Vec<String> {
     }
     if !has_leader {
         lines.push(format!("No leader answers. This is what s{} believes.", list.reported_by));
-        lines.push("If a majority is lost for good, see `granary-tui backup --from`.".to_owned());
+        let awaited: NodeSet = list.awaited_founders.iter().copied().map(NodeId).collect();
+        lines.push(if awaited.is_empty() {
+            "If a majority is lost for good, see `granary-tui backup --from`.".to_owned()
+        } else {
+            format!(
+                "Its folder is new, so it waits for all other founders, and has yet to meet {}.",
+                awaited.listed()
+            )
+        });
     }
     lines
 }

@@ -25,7 +25,8 @@ pub struct ServeArgs {
     /// Start although the folder was copied after a crash, or the addresses in the file `cluster` have changed
     ///
     /// It turns off the checks that the folder's files are the latest. Use it once, and only if the original folder has
-    /// not run since it was copied. With an old copy, writes can be lost.
+    /// not run since it was copied. With an old copy, writes can be lost. If the log is known to have lost
+    /// writes, a copy of the folder is kept.
     #[arg(long)]
     pub moved: bool,
     /// Refuse writes that make the store larger than this [default: 1G]

@@ -29,12 +29,31 @@ pub struct Evidence<'a> {
 }
 
 impl Evidence<'_> {
+    /// Returns the [loss](Self::log_loss) that `--moved` may accept, if there is one. Fails if even that would not do,
+    /// because a snapshot is ahead of the log.
+    pub fn check_log(
+        &self,
+        log: &WalContents,
+        record: &FoundRecord,
+        rules: Rules,
+    ) -> Result<Option<String>> {
+        let loss = self.log_loss(log, record, rules);
+        if let Some(snapshot) = self.snapshot_ahead_of(log, loss.is_some())? {
+            bail!(WrongFile(format!(
+                "{} is old or cut short: it ends before {} does",
+                self.folder.join("log").display(),
+                snapshot.display()
+            )));
+        }
+        Ok(loss)
+    }
+
     /// Returns the path of a snapshot that is ahead of the log, if that suggests that the log is old or truncated.
     /// `has_loss` says that the log is already known to have lost data.
     ///
     /// A crash while installing the leader's snapshot leaves such a file too. That is harmless, because the leader
     /// sends the snapshot again.
-    pub fn snapshot_ahead_of(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
+    fn snapshot_ahead_of(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
         let saved_end = self.server.stopped_at.or(self.progress.log);
         let is_current =
             saved_end.is_some_and(|saved_end| LogEnd::of(log).is_at_or_after(saved_end));

@@ -6,6 +6,7 @@
 use super::files::{self, Lock, TempFile, cannot};
 use super::found_record::FoundRecord;
 use super::inspection::{FoundLog, Inspection, already_running_error};
+use super::last_copy;
 use super::log_file::{self, LogFile};
 use super::log_reader::LogEnd;
 use super::progress_file::{Checkpoint, ProgressFile};
@@ -60,12 +61,30 @@ impl Folder {
         setup: &Setup,
         notifier: &Notifier,
     ) -> Result<(Self, OpenedFiles)> {
-        let Inspection { path, lock, server, progress, log, recovered, record, warnings } =
-            inspection;
+        let Inspection {
+            path,
+            lock,
+            server,
+            progress,
+            log,
+            recovered,
+            record,
+            accepted_loss,
+            warnings,
+        } = inspection;
         let id = NodeId(server.server);
         files::create_directory(&path)?;
         let lock = if let Lock::Missing = lock { files::create_lock(&path)? } else { lock };
         let Lock::Held(lock) = lock else { return Err(already_running_error(id, &path)) };
+        if let Some(loss) = accepted_loss {
+            let copy = last_copy::keep_copy(&path, id)?;
+            notifier.warn(format!(
+                "{loss}. With --moved, {id} starts anyway, but acknowledged writes may be lost. The folder as it was is \
+                 kept in {}, and `{}` looks for them there",
+                copy.display(),
+                last_copy::backup_command(&copy)
+            ));
+        }
         for warning in warnings {
             notifier.warn(warning);
         }
@@ -153,6 +172,16 @@ impl Folder {
         self.server_file.address = Some(address.to_owned());
     }
 
+    pub fn awaits_founders(&self) -> bool {
+        self.server_file.awaits_founders
+    }
+
+    /// Notes on disk that all other founders have accepted this folder.
+    pub fn end_wait_for_founders(&mut self) -> Result<()> {
+        self.server_file.awaits_founders = false;
+        self.save_server_file()
+    }
+
     pub fn space(&self) -> &DiskSpace {
         &self.space
     }
@@ -218,7 +247,7 @@ impl Folder {
         if let Some(known) = known {
             let verdict = credentials.check(known, watermark);
             let is_other_folder = verdict == Err(Amnesia::LostFolder);
-            // Founders start together with empty folders, so the folder that we saw first is the peer's real one.
+            // No founder takes part before all others have seen it, so the folder that we saw first is the real one.
             if is_other_folder && self.is_founder(peer) && self.is_founder(self.id()) {
                 return Ok(verdict);
             }

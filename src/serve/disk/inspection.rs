@@ -15,7 +15,8 @@ use super::log_reader::{self, LogEnd};
 use super::progress_file::ProgressFile;
 use super::record_reader::RecordReader;
 use super::server_file::ServerFile;
-use crate::raft::ids::{NodeId, NodeSet};
+use super::snapshot_file;
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::wal::{NEW_FILE_BYTES, WalContents};
 use crate::raft::storage::Recovered;
 use crate::serve::advice::{
@@ -38,6 +39,8 @@ pub struct Inspection {
     pub(super) log: Option<FoundLog>,
     pub(super) recovered: Recovered,
     pub(super) record: FoundRecord,
+    /// The loss of data that `--moved` has accepted.
+    pub(super) accepted_loss: Option<String>,
     /// Messages about damage that does not prevent a start.
     pub(super) warnings: Vec<String>,
 }
@@ -87,21 +90,10 @@ impl Inspection {
                 evidence.check_server_file(contents)?;
                 evidence.check_run()?;
             }
-            let loss = evidence.log_loss(contents, &record, cluster.setup.rules);
-            if let Some(snapshot) = evidence.snapshot_ahead_of(contents, loss.is_some())? {
-                let log = path.join("log");
-                bail!(WrongFile(format!(
-                    "{} is old or cut short: it ends before {} does",
-                    log.display(),
-                    snapshot.display()
-                )));
-            }
-            match loss {
-                Some(loss) if moved => warnings.push(format!(
-                    "{loss}. With --moved, {id} starts anyway, but acknowledged writes may be lost"
-                )),
-                Some(loss) => bail!(WrongFile(loss)),
-                None => {}
+            if let Some(loss) = evidence.check_log(contents, &record, cluster.setup.rules)?
+                && !moved
+            {
+                bail!(WrongFile(loss));
             }
         }
         if moved {
@@ -124,7 +116,9 @@ impl Inspection {
         if let Some(old_addresses) = old_addresses {
             warnings.extend(check_move(&path, &old_addresses, cluster, &recovered, moved)?);
         }
-        Ok(Self { path, lock, server, progress, log, recovered, record, warnings })
+        let accepted_loss = if moved { find_data_damage(&path, id, cluster)? } else { None };
+        server.awaits_founders |= server.is_unused() && is_new_founder(id, cluster, &recovered);
+        Ok(Self { path, lock, server, progress, log, recovered, record, accepted_loss, warnings })
     }
 
     pub fn server_file(&self) -> &ServerFile {
@@ -139,6 +133,39 @@ impl Inspection {
     pub fn is_new(&self) -> bool {
         self.server.is_unused()
     }
+}
+
+/// Describes why a start would reject the log or the snapshot of a member, if it would. The other files serve only as
+/// evidence, so they may be missing or damaged.
+pub(super) fn find_data_damage(
+    folder: &Path,
+    id: NodeId,
+    cluster: &ClusterSpec,
+) -> Result<Option<String>> {
+    let server = ServerFile::peek(folder);
+    let progress = ProgressFile::peek_for(folder, server.as_ref());
+    let server = server.unwrap_or_else(|| ServerFile::new(id));
+    if server.is_removed {
+        return Ok(None);
+    }
+    let find_damage = || {
+        let Some(log) = read_log(folder, &server, cluster)? else { return Ok(None) };
+        let record = FoundRecord::read(folder, server.run, &progress.record);
+        let evidence = Evidence { folder, server: &server, progress: &progress };
+        match (evidence.check_log(&log, &record, cluster.setup.rules)?, log.snapshot) {
+            (None, Some((_, point))) => snapshot_file::find_damage(&folder.join("log"), point),
+            (loss, _) => Ok(loss),
+        }
+    };
+    find_damage().or_else(|error| error.downcast().map(|WrongFile(damage)| Some(damage)))
+}
+
+/// Whether a server is one of several founders, and its disk shows no sign of having taken part in Raft.
+fn is_new_founder(id: NodeId, cluster: &ClusterSpec, disk: &Recovered) -> bool {
+    let founders = cluster.setup.nodes;
+    let first_index = cluster.restored.map_or(Index::ZERO, |snapshot| snapshot.index);
+    let has_taken_part = disk.hard_state.vote.is_some() || disk.log.last_index() > first_index;
+    founders > 1 && id.0 <= founders && !has_taken_part
 }
 
 pub(super) fn already_running_error(id: NodeId, folder: &Path) -> Error {

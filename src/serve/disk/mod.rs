@@ -15,6 +15,7 @@ pub mod folder;
 pub mod found_record;
 pub mod inspection;
 pub mod known_members;
+pub mod last_copy;
 pub mod log_file;
 pub mod log_reader;
 pub mod progress_file;

@@ -5,6 +5,7 @@
 //! losses are detected.
 
 use super::log_reader::LogEnd;
+use super::server_file::ServerFile;
 use crate::raft::log::codec::{Writer, frame_at};
 use crate::serve::identity::Watermark;
 use serde::{Deserialize, Serialize};
@@ -46,6 +47,14 @@ impl ProgressFile {
     /// Reads the file in `folder`. Returns `None` if it is missing or damaged.
     pub fn peek(folder: &Path) -> Option<Self> {
         Self::decode(&fs::read(folder.join("progress")).ok()?)
+    }
+
+    /// Like [`Self::peek`], but gives the default unless the file belongs with `server`, if that is known.
+    pub fn peek_for(folder: &Path, server: Option<&ServerFile>) -> Self {
+        let is_own = |progress: &Self| {
+            server.is_none_or(|server| server.credentials.folder == progress.folder)
+        };
+        Self::peek(folder).filter(is_own).unwrap_or_default()
     }
 
     /// Returns `None` if the bytes are damaged.

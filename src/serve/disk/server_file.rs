@@ -34,6 +34,9 @@ pub struct ServerFile {
     pub run: u64,
     #[serde(default)]
     pub is_removed: bool,
+    /// Whether this founder's folder is new, and some other founder has yet to accept it.
+    #[serde(default)]
+    pub awaits_founders: bool,
     /// Not used, but old files without a checksum have it, and [`Self::is_plausible`] rejects unknown fields.
     #[serde(default)]
     pub is_upgraded: bool,

@@ -2,8 +2,7 @@
 //! disk is full, the record is emptied to make room for the log.
 
 use super::capacity::DiskSize;
-use super::files::{self, Lock, TempFile};
-use super::folder::local_servers;
+use super::files::{self, TempFile};
 use super::snapshot_file;
 use crate::raft::ids::NodeId;
 use crate::serve::advice::oversized_log_advice;
@@ -192,32 +191,6 @@ pub fn delete(folder: &Path) -> Result<()> {
     }
     in_background(move || drop((record, first_log)));
     Ok(())
-}
-
-/// The locked folders of a cluster's stopped servers. These servers cannot start until the value is dropped.
-#[derive(Debug)]
-pub struct StoppedServers {
-    folders: Vec<(PathBuf, Lock)>,
-    /// There is at least one folder, and none of the servers runs.
-    pub are_all_stopped: bool,
-}
-
-impl StoppedServers {
-    pub fn lock(data_dir: &Path) -> Result<Self> {
-        let mut folders = Vec::new();
-        let mut is_any_running = false;
-        for folder in local_servers(data_dir).map(|id| data_dir.join(id.to_string())) {
-            match files::lock(&folder)? {
-                Lock::Busy => is_any_running = true,
-                lock => folders.push((folder, lock)),
-            }
-        }
-        Ok(Self { are_all_stopped: !is_any_running && !folders.is_empty(), folders })
-    }
-
-    pub fn delete_records(self) -> Result<()> {
-        self.folders.iter().try_for_each(|(folder, _lock)| delete(folder))
-    }
 }
 
 /// Whether a record's file may grow by `bytes`. It must leave `reserve` free, or half of the disk if that is less.

@@ -80,10 +80,7 @@ impl StoppedFolder {
             path.display()
         );
         let server = ServerFile::peek(path);
-        let is_own = |progress: &ProgressFile| {
-            server.as_ref().is_none_or(|server| server.credentials.folder == progress.folder)
-        };
-        let progress = ProgressFile::peek(path).filter(is_own).unwrap_or_default();
+        let progress = ProgressFile::peek_for(path, server.as_ref());
         let cluster = find_cluster(path, server.as_ref());
         Ok(Self { path: path.to_owned(), cluster, server, progress, _lock: lock })
     }

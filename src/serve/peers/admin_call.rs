@@ -16,6 +16,9 @@ pub struct MemberList {
     /// The leader's number.
     pub leader: Option<u64>,
     pub members: Vec<Member>,
+    /// The founders that the reporting server must meet before it takes part, because its folder is new.
+    #[serde(default)]
+    pub awaited_founders: Vec<u64>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -65,7 +68,7 @@ pub struct AdminReply {
     /// The number for the next new server; `None` from releases without this field.
     #[serde(default)]
     pub next_number: Option<u64>,
-    /// Why the leader cannot accept a change now. If this is set, `list` may include a change that is never committed.
+    /// Why the server cannot accept a change now, if it leads or waits for founders. If this is set, `list` may include a change that is never committed.
     #[serde(default)]
     pub obstacle: Option<String>,
     /// False for the releases that hang up on [`AdminRequest::Backup`].

@@ -9,6 +9,7 @@ mod admission;
 use super::connection::{Inbound, Outbound};
 use super::dialer::Dialer;
 use super::directory::Directory;
+use super::founding::Founding;
 use super::handshake::{Call, CallReply, ClusterKey, Hello, SnapshotOffer};
 use super::mail::PeerMail;
 use super::outage::{self, Outage};
@@ -22,9 +23,9 @@ use crate::serve::disk::folder::Folder;
 use crate::serve::mailbox::Mailbox;
 use crate::serve::replica::Replica;
 use crate::serve::{Notifier, UPKEEP_PERIOD};
+use crate::sim::follow::Arrival;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
-use crate::sim::follow::{Arrival, Item};
 use anyhow::Result;
 use mio::event::Event;
 use mio::{Registry, Token};
@@ -51,6 +52,7 @@ const KEEPALIVES_PER_TIMEOUT: u32 = 3;
 #[derive(Debug)]
 pub struct Links {
     pub directory: Directory,
+    pub founding: Founding,
     peers: BTreeMap<NodeId, Peer>,
     /// The template for this server's hellos; `to` is set for each call.
     own_hello: Hello,
@@ -150,6 +152,7 @@ impl Links {
         };
         Self {
             directory: Directory::default(),
+            founding: Founding::new(cluster, folder, notifier.clone()),
             peers: BTreeMap::new(),
             own_hello,
             key,
@@ -232,7 +235,7 @@ impl Links {
         self.peers.values().any(|peer| peer.deferred.is_some())
     }
 
-    /// Calls `deliver` for each new message that has arrived.
+    /// Calls `deliver` for each new message that has arrived. A founder that waits for the others drops them.
     pub fn receive(
         &mut self,
         mut deliver: impl FnMut(Arrival, &Envelope) -> Result<Delivery>,
@@ -240,6 +243,9 @@ impl Links {
         let own_id = self.id();
         for (id, peer) in &mut self.peers {
             while let Some((arrival, envelope)) = peer.next_message(*id, own_id) {
+                if self.founding.is_waiting() {
+                    continue;
+                }
                 if deliver(arrival, &envelope)? == Delivery::Deferred {
                     peer.deferred = Some((arrival, envelope));
                     break;
@@ -389,6 +395,7 @@ impl Links {
                 peer.shrink_and_send_keepalives();
             }
         }
+        self.founding.report();
         for id in self.directory.servers().iter() {
             let dial_after = self.peers.get(&id).and_then(|peer| peer.dial_after);
             if dial_after.is_none_or(|time| time <= now) {
@@ -428,7 +435,9 @@ impl Links {
     ) {
         let own_id = self.id();
         let members = node.members();
-        let lacks_majority = members.voters.intersection(self.alive()).len() < members.majority();
+        // A cluster that has not started has no store to recover.
+        let lacks_majority = !self.founding.is_waiting()
+            && members.voters.intersection(self.alive()).len() < members.majority();
         let Some(address) = self.directory.address(id) else { return };
         let peer = self.peers.entry(id).or_default();
         let Some(cause) = outage::cause(answer) else {
@@ -483,7 +492,7 @@ impl Peer {
 
     fn hang_up(&mut self, id: NodeId, replica: &mut Replica) {
         if self.outbound.take().is_some() {
-            replica.recorder.push(&Item::Down { to: id });
+            replica.record_hang_up(id);
         }
     }
 

@@ -4,6 +4,7 @@ pub mod admin_call;
 mod connection;
 pub mod dialer;
 pub mod directory;
+mod founding;
 pub mod handshake;
 pub mod links;
 pub mod mail;

@@ -8,6 +8,7 @@ use super::clients::{Admission, Backend, COMMAND_TIMEOUT, CommandId, CommandKind
 use super::commands::{self, RedisCommand};
 use super::keys::Query;
 use super::output::{RedisReply, ReplyQueue};
+use super::password::Password;
 use super::resp::{self, ARGS_MAX, Parsed, Parser, REQUEST_BYTES_MAX};
 use super::status::{self, StatusReport};
 use crate::raft::command::Command;
@@ -69,6 +70,8 @@ pub struct Client {
     /// The number of its socket's `mio::Token`.
     id: usize,
     phase: Phase,
+    /// Whether the client belongs to the server's user, or has sent the password.
+    is_trusted: bool,
     input: Vec<u8>,
     /// Where the next request begins in `input`.
     consumed: usize,
@@ -100,11 +103,12 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn new(socket: Socket, id: usize) -> Self {
+    pub fn new(socket: Socket, id: usize, is_trusted: bool) -> Self {
         Self {
             socket,
             id,
             phase: Phase::Open,
+            is_trusted,
             input: Vec::new(),
             consumed: 0,
             parser: Parser::default(),
@@ -196,6 +200,7 @@ impl Client {
                 let input = std::mem::take(&mut self.input);
                 let request =
                     commands::parse_command(&resp::arguments(&input[self.consumed..][..length]));
+                let request = self.authorize(request, &load.password);
                 let is_quit = matches!(request, RedisCommand::Quit);
                 let result = self.begin_or_time_out(request, load, backend);
                 self.input = input;
@@ -224,6 +229,26 @@ impl Client {
             }
         }
         NextStep::TakeAnother
+    }
+
+    /// Checks the password in a request. Returns the request, or an error reply in its place.
+    fn authorize<'a>(
+        &mut self,
+        request: RedisCommand<'a>,
+        password: &Password,
+    ) -> RedisCommand<'a> {
+        match request {
+            RedisCommand::Auth(login) | RedisCommand::Hello { login: Some(login), .. } => {
+                if !password.accepts(login) {
+                    return RedisCommand::Reply(password.wrong_error());
+                }
+                self.is_trusted = true;
+                request
+            }
+            RedisCommand::Quit => request,
+            _ if self.is_trusted => request,
+            _ => RedisCommand::Reply(password.missing_error()),
+        }
     }
 
     fn consume(&mut self, length: usize) {
@@ -402,11 +427,11 @@ impl Client {
             RedisCommand::Discard if !was_in_transaction => {
                 RedisReply::error("ERR DISCARD without MULTI")
             }
-            RedisCommand::Discard | RedisCommand::Quit => RedisReply::OK,
+            RedisCommand::Auth(_) | RedisCommand::Discard | RedisCommand::Quit => RedisReply::OK,
             RedisCommand::Report(report) => {
                 status::report(report, backend.replica, backend.links, load.capacity)
             }
-            RedisCommand::Hello(version, name) => {
+            RedisCommand::Hello { version, name, .. } => {
                 self.version = version.unwrap_or(self.version);
                 self.name = name.unwrap_or(&self.name).to_vec();
                 status::hello(self.version, self.id, backend.replica)

@@ -9,6 +9,7 @@ use super::client::{Client, Wait};
 use super::cursors::Cursors;
 use super::keys::{Query, slot};
 use super::output::RedisReply;
+use super::password::Password;
 use super::status::{self, Capacity};
 use crate::raft::command::Command;
 use crate::raft::server::{Outcome, Refusal, RequestId};
@@ -80,10 +81,11 @@ struct PendingCommand {
     deadline: Option<Instant>,
 }
 
-/// The commands in flight, and the memory in use.
+/// What all clients share: the limits, the password, the commands in flight, and the memory in use.
 #[derive(Debug, Default)]
 pub struct SharedLoad {
     pub capacity: Capacity,
+    pub password: Password,
     pending: BTreeMap<RequestId, PendingCommand>,
     /// The pending commands that go through the log.
     logged_count: usize,
@@ -302,9 +304,9 @@ impl Connection {
 }
 
 impl Clients {
-    pub fn new(clients_max: usize, store_bytes_max: u64) -> Self {
+    pub fn new(clients_max: usize, store_bytes_max: u64, password: Password) -> Self {
         let capacity = Capacity { clients: 0, clients_max, store_bytes_max };
-        let load = SharedLoad { capacity, ..SharedLoad::default() };
+        let load = SharedLoad { capacity, password, ..SharedLoad::default() };
         Self { load, ..Self::default() }
     }
 
@@ -320,9 +322,10 @@ impl Clients {
         !self.round.is_empty() || !self.ready.is_empty() || !self.to_flush.is_empty()
     }
 
-    pub fn insert(&mut self, id: usize, socket: Socket) {
+    /// Adds a client. Unless it `is_trusted`, it must send the password first.
+    pub fn insert(&mut self, id: usize, socket: Socket, is_trusted: bool) {
         let connection = Connection {
-            client: Client::new(socket, id),
+            client: Client::new(socket, id, is_trusted),
             counted_bytes: 0,
             is_ready: false,
             is_parked: false,

@@ -3,6 +3,7 @@
 use super::info::InfoSections;
 use super::keys::{self, Query, SCAN_KEYS_MAX};
 use super::output::RedisReply;
+use super::password::Login;
 use super::resp::integer;
 use super::status::StatusReport;
 use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
@@ -19,8 +20,13 @@ pub enum RedisCommand<'a> {
     Write(Command<'a>),
     Read(Query),
     Report(StatusReport),
-    /// The protocol version and the client name to use from now on, if given.
-    Hello(Option<u8>, Option<&'a [u8]>),
+    Auth(Login<'a>),
+    /// The protocol version and the client name to use from now on, and a login, if given.
+    Hello {
+        version: Option<u8>,
+        name: Option<&'a [u8]>,
+        login: Option<Login<'a>>,
+    },
     SetName(&'a [u8]),
     GetName,
     Id,
@@ -81,6 +87,7 @@ const COMMANDS: &[CommandSpec] = &[
     spec("echo", 2, "fast", 0, |args| Ok(RedisCommand::Reply(RedisReply::bulk(args[0])))),
     spec("select", 2, "fast", 0, parse_select_args),
     spec("info", -1, "stale", 0, |args| Ok(RedisCommand::Report(StatusReport::Info(InfoSections::named(args))))),
+    spec("auth", -2, "fast", 0, parse_auth_args),
     spec("hello", -1, "fast", 0, parse_hello_args),
     spec("client", -2, "stale", 0, parse_client_args),
     spec("cluster", -2, "stale", 0, parse_cluster_args),
@@ -236,9 +243,17 @@ fn parse_select_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
     }
 }
 
+fn parse_auth_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
+    match *args {
+        [password] => Ok(RedisCommand::Auth(Login { user: Login::DEFAULT_USER, password })),
+        [user, password] => Ok(RedisCommand::Auth(Login { user, password })),
+        _ => Err("ERR syntax error".to_owned()),
+    }
+}
+
 fn parse_hello_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
-    let Some((version, options)) = args.split_first() else {
-        return Ok(RedisCommand::Hello(None, None));
+    let Some((version, mut options)) = args.split_first() else {
+        return Ok(RedisCommand::Hello { version: None, name: None, login: None });
     };
     let version =
         match integer(version).ok_or("ERR Protocol version is not an integer or out of range")? {
@@ -246,16 +261,22 @@ fn parse_hello_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
             3 => 3,
             _ => return Err("NOPROTO unsupported protocol version".to_owned()),
         };
-    match *options {
-        [] => Ok(RedisCommand::Hello(Some(version), None)),
-        [option, name] if option.eq_ignore_ascii_case(b"setname") => {
-            Ok(RedisCommand::Hello(Some(version), Some(parse_client_name(name)?)))
-        }
-        [option, ..] if option.eq_ignore_ascii_case(b"auth") => {
-            Err("ERR 'hello' takes no AUTH here: this server has no passwords".to_owned())
-        }
-        [option, ..] => Err(format!("ERR Syntax error in HELLO option '{}'", quote(option))),
+    let mut name = None;
+    let mut login = None;
+    while let [option, values @ ..] = options {
+        options = match values {
+            [user, password, rest @ ..] if option.eq_ignore_ascii_case(b"auth") => {
+                login = Some(Login { user, password });
+                rest
+            }
+            [client_name, rest @ ..] if option.eq_ignore_ascii_case(b"setname") => {
+                name = Some(parse_client_name(client_name)?);
+                rest
+            }
+            _ => return Err(format!("ERR Syntax error in HELLO option '{}'", quote(option))),
+        };
     }
+    Ok(RedisCommand::Hello { version: Some(version), name, login })
 }
 
 fn parse_client_name(name: &[u8]) -> Result<&[u8], String> {

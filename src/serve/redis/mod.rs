@@ -1,7 +1,7 @@
 //! The Redis protocol, versions 2 and 3, for clients on the same machine.
 //!
 //! [`clients`] has all connections and their shared limits, [`client`] one of them. [`resp`] turns bytes into
-//! arguments, [`commands`] arguments into commands, and [`output`] replies into bytes.
+//! arguments, [`commands`] arguments into commands, and [`output`] replies into bytes. Clients of other users need the [`password`].
 
 mod client;
 pub mod clients;
@@ -10,5 +10,6 @@ mod cursors;
 mod info;
 mod keys;
 mod output;
+pub mod password;
 mod resp;
 pub mod status;

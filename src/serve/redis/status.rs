@@ -50,7 +50,11 @@ fn redis_name(server: NodeId) -> String {
 pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> RedisReply {
     match reachable_leader(leader, links).map(|leader| endpoint(leader, links)) {
         Some((host, port)) if port != 0 => RedisReply::Error(format!("MOVED {slot} {host}:{port}")),
-        _ => RedisReply::error("CLUSTERDOWN The cluster is down: no leader is known"),
+        _ => {
+            let reason =
+                links.founding.describe().unwrap_or_else(|| "no leader is known".to_owned());
+            RedisReply::Error(format!("CLUSTERDOWN The cluster is down: {reason}"))
+        }
     }
 }
 

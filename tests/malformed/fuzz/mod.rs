@@ -19,9 +19,9 @@ mod actions;
 mod engine;
 mod keys;
 mod play;
-#[cfg(unix)]
+#[cfg(target_os = "linux")]
 mod records;
-#[cfg(unix)]
+#[cfg(target_os = "linux")]
 mod servers;
 mod trace;
 mod wal;

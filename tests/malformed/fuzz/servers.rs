@@ -36,6 +36,8 @@ fn any_request_is_answered_or_ends_its_connection() {
         "EXEC",
         "INFO",
         "PING",
+        "AUTH default x",
+        "HELLO 2 AUTH default x SETNAME me",
     ];
     random!(30, EXECUTIONS, |input| {
         let choices = &mut Choices::of(input);
@@ -66,9 +68,8 @@ struct Peer {
 
 impl Peer {
     fn new() -> Self {
-        let mut cluster = Cluster::stopped(2);
-        cluster.start_server(1);
-        cluster.wait_until_it_listens(1);
+        // If s2 were a founder, s1 would wait for it, and ignore its messages.
+        let cluster = Cluster::start(1);
         let text =
             std::fs::read_to_string(cluster.data_dir().join("cluster")).expect("it is there");
         Self { cluster, file: ClusterFile::read(&text).expect("it is one") }
@@ -78,7 +79,8 @@ impl Peer {
         let began_with = json!({ "term": u64::MAX, "index": u64::MAX });
         let credentials =
             json!({ "folder": 1, "life": 1, "lineage": [1], "began_with": began_with });
-        let cluster = crc32fast::hash(self.file.to_string().as_bytes());
+        let without_secret = ClusterFile { word: 0, ..self.file.clone() };
+        let cluster = crc32fast::hash(without_secret.to_string().as_bytes());
         json!({ "from": 2, "to": 1, "cluster": cluster, "credentials": credentials, "address": "", "run": 0 })
     }
 
@@ -91,7 +93,7 @@ impl Peer {
         rest: &[u8],
     ) -> bool {
         let mut stream = redis::connect(self.cluster.address(1)).expect("it listens");
-        let (mut opening, mut nonce) = (b"\0GRAN\x02\0\0".to_vec(), [0; 8]);
+        let (mut opening, mut nonce) = (b"\0GRAN\x03\0\0".to_vec(), [0; 8]);
         opening.resize(53, 0);
         stream
             .write_all(&opening)

@@ -94,7 +94,11 @@ impl Cluster {
     pub fn start_with(mut self, options: &str) -> Self {
         self.options = options.split_whitespace().map(str::to_owned).collect();
         (1..=self.founders).for_each(|server| self.start_server(server));
-        (1..=self.founders).for_each(|server| self.wait_until_it_listens(server));
+        for server in 1..=self.founders {
+            self.wait_until_it_listens(server);
+            let has_met_founders = || self.server_file(server)["awaits_founders"] == false;
+            wait_until(&format!("s{server} to meet all founders"), has_met_founders);
+        }
         self
     }
 
@@ -209,9 +213,7 @@ impl Cluster {
     pub fn wait_until_all_have_met(&self) {
         let all = 1..=self.servers.len();
         all.clone().for_each(|server| self.wait_until_it_listens(server));
-        let file = |server| -> serde_json::Value {
-            serde_json::from_slice(&read(&self.folder(server).join("server"))).expect("it is JSON")
-        };
+        let file = |server| self.server_file(server);
         for (one, other) in all.clone().flat_map(|one| all.clone().map(move |other| (one, other))) {
             let life = &file(other)["credentials"]["life"];
             let has_met = || file(one)["peers"][other.to_string()]["life"] == *life;
@@ -233,6 +235,10 @@ impl Cluster {
         self.run(server, command);
         let (code, output) = (self.wait_for_exit(server), self.output(server));
         assert!(code == Some(2) && output.contains(words), "{code:?}: {output}");
+    }
+
+    fn server_file(&self, server: usize) -> serde_json::Value {
+        serde_json::from_slice(&read(&self.folder(server).join("server"))).expect("it is JSON")
     }
 
     pub fn folder(&self, server: usize) -> PathBuf {
@@ -424,6 +430,13 @@ impl Cluster {
     pub fn write_and_wait_until_applied(&self) {
         assert_eq!(self.ask(&["SET", "something", "new"]), Answer::simple("OK"));
         self.wait_until_all_agree();
+    }
+
+    /// Forgets what the servers have printed so far. They must be stopped.
+    pub fn clear_output(&self) {
+        for server in 1..=self.servers.len() {
+            let _ = fs::remove_file(self.output_path(server));
+        }
     }
 
     /// Everything that a server has printed to stdout and stderr.

@@ -4,5 +4,4 @@ pub mod cluster;
 pub mod folder_copy;
 pub mod namespace;
 pub mod redis;
-#[cfg(target_os = "linux")]
 pub mod small_disk;

@@ -43,7 +43,11 @@ impl Connection {
     pub fn open(address: SocketAddr) -> Result<Self> {
         let stream = connect(address)?;
         stream.set_nodelay(true)?;
-        Ok(Self(BufReader::new(stream)))
+        Ok(Self::over(stream))
+    }
+
+    pub fn over(stream: TcpStream) -> Self {
+        Self(BufReader::new(stream))
     }
 
     /// Sends commands in one write.

@@ -54,6 +54,7 @@ impl Links {
             CallReply::Peer(hello) if hello.from == id.0 => {
                 let verdict = self.check_hello(&hello, folder)?;
                 if verdict.is_ok() {
+                    self.founding.on_accepted(id, folder)?;
                     self.open_outbound(stream, &hello, replica);
                     return Ok(None);
                 }
@@ -144,12 +145,7 @@ impl Links {
         self.mailbox.spawn(receive, PeerMail::SnapshotReceived);
     }
 
-    fn open_inbound(
-        &mut self,
-        stream: TcpStream,
-        hello: &Hello,
-        replica: &mut Replica,
-    ) {
+    fn open_inbound(&mut self, stream: TcpStream, hello: &Hello, replica: &mut Replica) {
         let id = NodeId(hello.from);
         let Ok(endpoint) = self.register(stream, hello, Direction::Inbound) else { return };
         self.directory.set_announced_address(id, &hello.address);

@@ -1,0 +1,136 @@
+//! What the live window and `members` say after a stop, a kill, an addition and a removal.
+
+use crate::support::pty::Pty;
+use crate::support::servers::cluster::{Cluster, PROGRAM, free_address};
+use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_until;
+use std::time::{Duration, Instant};
+
+/// Windows of 80 and 120 columns on one cluster.
+struct Windows([Pty; 2]);
+
+impl Windows {
+    fn on(cluster: &Cluster) -> Self {
+        cluster.write_and_wait_until_applied();
+        let folder = cluster.data_dir();
+        let command = [PROGRAM, folder.to_str().expect("it is text")];
+        let mut windows = Self([80, 120].map(|width| Pty::open_with(width, 40, &command, &[])));
+        windows.wait_for("3 of 3 connected");
+        windows
+    }
+
+    /// Returns the frames that show `text`.
+    #[track_caller]
+    fn wait_for(&mut self, text: &str) -> [String; 2] {
+        let [narrow, wide] = &mut self.0;
+        [narrow.wait_for_frame(text), wide.wait_for_frame(text)]
+    }
+}
+
+#[track_caller]
+fn assert_lacks(frame: &str, texts: &[&str]) {
+    // The last row has the keys for a crash and a split.
+    let (panes, _) = frame.trim_end().rsplit_once('\n').expect("it has rows");
+    for text in texts {
+        assert!(!panes.contains(text), "{text}:\n{frame}");
+    }
+}
+
+/// The words in a server's row of the Servers pane, from its role on.
+fn server_row(frame: &str, server: usize) -> Vec<&str> {
+    let mut rows = frame.lines().map(|row| row.trim_start_matches([' ', '▌']));
+    let row = rows.find(|row| row.starts_with(&format!("s{server} "))).expect("it has a row");
+    row.split('│').next().unwrap_or_default().split_whitespace().skip(2).collect()
+}
+
+fn steady_cluster() -> Cluster {
+    Cluster::stopped(3).with_steady_leader().start_with("")
+}
+
+#[test]
+fn a_stopped_server_goes_down_when_it_stops_and_never_crashes() {
+    let mut cluster = steady_cluster();
+    let mut windows = Windows::on(&cluster);
+    let follower = cluster.follower();
+    cluster.stop_one(follower);
+    for frame in windows.wait_for(&format!("s{follower} goes down")) {
+        assert_eq!(server_row(&frame, follower)[0], "DOWN", "{frame}");
+        assert_lacks(&frame, &["crash", "silent for", "all 3", "split"]);
+    }
+    cluster.start_server(follower);
+    for frame in windows.wait_for(&format!("s{follower} restarts")) {
+        assert_lacks(&frame, &["crash", "gone down"]);
+    }
+    // A window on a cluster that has ended still shows the stores.
+    cluster.stop();
+    let (_, frame) = cluster.run_in_parent_dir("granary --print --size 120x40");
+    assert!(frame.contains("applied"), "{frame}");
+    assert_lacks(&frame, &["crash", "DOWN"]);
+}
+
+#[test]
+fn killed_servers_are_silent_and_a_lost_quorum_is_always_shown() {
+    let mut cluster = steady_cluster();
+    let mut windows = Windows::on(&cluster);
+    let leader = cluster.leader();
+    cluster.kill(leader);
+    for frame in windows.wait_for(&format!("s{leader} silent for")) {
+        assert_lacks(&frame, &["all 3", "split", "fault"]);
+    }
+    let mut table = String::new();
+    wait_until("a new leader", || {
+        let code;
+        (code, table) = cluster.admin("members");
+        code == 0
+    });
+    let row = table.lines().nth(leader).expect("it has a row");
+    assert!(row.contains("voter") && row.contains("unreachable"), "{table}");
+
+    let follower = cluster.follower();
+    cluster.kill(follower);
+    let silent = format!("s{} s{} silent for", leader.min(follower), leader.max(follower));
+    for frame in windows.wait_for(&silent) {
+        assert!(frame.lines().next().is_some_and(|top| top.contains("NO QUORUM")), "{frame}");
+    }
+    cluster.start_server(leader);
+    for frame in windows.wait_for(&format!("s{leader} restarts")) {
+        assert!(frame.contains(&format!("s{leader} turns out to have gone down")), "{frame}");
+        assert_lacks(&frame, &["crash", "came back"]);
+    }
+}
+
+#[test]
+fn a_member_that_has_not_started_or_was_removed_is_no_fault_of_the_network() {
+    let mut cluster = steady_cluster();
+    let mut windows = Windows::on(&cluster);
+    let new = cluster.reserve_server(free_address());
+    let added_at = Instant::now();
+    cluster.change_members(&format!("add {new} {}", cluster.address(new)));
+    for frame in windows.wait_for("s4 silent for ") {
+        let seconds =
+            frame.split("silent for ").nth(1).and_then(|it| it.split(' ').next()?.parse().ok());
+        assert!(
+            Duration::from_secs(seconds.expect("it has a number")) <= added_at.elapsed(),
+            "{frame}"
+        );
+        assert_lacks(&frame, &["split", "fault", "differs", "123│4"]);
+    }
+    cluster.start_server(new);
+    windows.wait_for("4 of 4 connected");
+
+    let removed = cluster.follower();
+    cluster.change_members(&format!("remove {removed}"));
+    assert_eq!(cluster.wait_for_exit(removed), Some(0));
+    cluster.set("harbour", "Bergen");
+    cluster.wait_until_all_agree();
+    assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(2));
+    for frame in windows.wait_for("answers the read of *") {
+        assert_lacks(&frame, &["split", "fault", "differs", "no such key"]);
+        // The role and the term, and at most its vote: no timer.
+        let row = server_row(&frame, removed);
+        assert!(
+            row[0] == "removed" && row[2..].iter().all(|it| it.parse::<u64>().is_err()),
+            "{frame}"
+        );
+    }
+}
