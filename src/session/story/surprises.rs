@@ -11,7 +11,7 @@ use crate::raft::transport::{Envelope, Message};
 use crate::session::feed::Feed;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Fact, Outcome};
-use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::sim::cluster::{ClusterEvent, NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::play::Run;
 
@@ -224,7 +224,7 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
     } else if reach.of(facts.servers_where(NodeView::is_up)).is_enough() {
         Some(Remedy::Resume)
     } else {
-        Some(Remedy::Restart)
+        view.nodes().any(|node| !node.is_up() && node.damage().is_none()).then_some(Remedy::Restart)
     };
     let text = if let Some(leader) = facts.leader {
         let term = leader.hard_state().term;
@@ -280,11 +280,12 @@ fn first_noop(facts: &Facts<'_>, before: &Run) -> Option<String> {
 /// Why elections go on without a winner: all timeouts are equal, or messages take too long.
 fn endless_elections(facts: &Facts<'_>) -> Option<String> {
     let view = facts.view;
-    if facts.leader.is_some() {
+    let running = || view.nodes().filter(|node| node.is_running());
+    // Timeouts are set in each server's own ticks.
+    if facts.leader.is_some() || running().any(|node| node.clock_rate() != NORMAL_CLOCK_RATE) {
         return None;
     }
-    let running = view.nodes().filter(|node| node.is_running());
-    let timeouts: Vec<_> = running.map(NodeView::forced_timeout).collect();
+    let timeouts: Vec<_> = running().map(NodeView::forced_timeout).collect();
     if timeouts.len() >= 2
         && let Some(first) = timeouts[0]
         && timeouts.iter().all(|timeout| *timeout == Some(first))
@@ -294,7 +295,7 @@ fn endless_elections(facts: &Facts<'_>) -> Option<String> {
     let delay = view.network().delay_min();
     let (_, timeout_max) = view.setup().node.election_ticks?;
     let round_trip = 2 * delay;
-    if round_trip > timeout_max {
+    if timeouts.iter().all(|timeout| round_trip > timeout.unwrap_or(timeout_max)) {
         return Some(format!(
             "Messages take {delay} ticks: the timers run out before votes arrive."
         ));

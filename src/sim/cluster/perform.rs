@@ -295,6 +295,7 @@ impl SimMember {
         env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) -> Result<StepOutcome, StepError> {
+        let was_drifting = self.is_drifting();
         match action {
             NodeAction::Tick(ticks) => {
                 for _ in 0..*ticks {
@@ -333,6 +334,10 @@ impl SimMember {
             NodeAction::Flow(batch, inflight) => self.set_flow_limits(*batch, *inflight),
             // Handled in `Cluster::restart`, because it depends on the other members.
             NodeAction::Restart => unreachable!("a restart does not get here"),
+        }
+        if was_drifting || self.is_drifting() || matches!(action, NodeAction::Tick(_)) {
+            let now = env.recorder.now();
+            self.drift = Some((self.drift.map_or(now, |(first, _)| first), now));
         }
         Ok(StepOutcome::Done)
     }

@@ -249,6 +249,7 @@ impl SimMember {
             forced_timeout,
             clock,
             local_ticks: _,
+            drift: _,
             syncs,
             armed_crash,
             digest: _,

@@ -8,7 +8,7 @@ use super::reach::{Obstacle, Reach};
 use super::stores::StoreComparison;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, LogPosition, Members};
-use crate::raft::node::event::words::{entries, ticks};
+use crate::raft::node::event::words::entries;
 use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
@@ -351,7 +351,7 @@ impl<'a> Facts<'a> {
         } else {
             format!("has its whole log, but {} does not know that yet", leader.id())
         };
-        Some((transfer.to, status, ticks(transfer.left)))
+        Some((transfer.to, status, self.own_ticks(leader, transfer.left)))
     }
 
     /// Describes what prevents `from` from getting a reply from `to`; `None` if nothing does.

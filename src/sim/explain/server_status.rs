@@ -154,6 +154,16 @@ impl Facts<'_> {
         }
     }
 
+    /// Words a time that a server's own clock has yet to count.
+    pub(crate) fn own_ticks(&self, node: NodeView<'_>, number: u64) -> String {
+        let is_own = node.is_paused() || node.clock_rate() != NORMAL_CLOCK_RATE;
+        if is_own && !self.view.is_replay() {
+            format!("{number} of its own ticks")
+        } else {
+            ticks(number)
+        }
+    }
+
     /// Ticks until a server's election timer runs out; `None` if it will not.
     pub fn runs_out_in(&self, node: NodeView<'_>) -> Option<u64> {
         match self.timer(node) {

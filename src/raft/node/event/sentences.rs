@@ -32,7 +32,7 @@ impl Event {
                 format!("start{s} handing over to {to}"),
                 if matched < last {
                     format!(
-                        "it was asked to; {to} has not acknowledged {}",
+                        "it was asked to; it lacks {to}'s acknowledgement of {}",
                         entries(matched.next(), last)
                     )
                 } else {
@@ -43,7 +43,7 @@ impl Event {
             Self::HandedOver { to, matched, last } => sentence(
                 format!("tell{s} {to} to start an election"),
                 if matched < last {
-                    format!("{to} has not acknowledged {}", entries(matched.next(), last))
+                    format!("it lacks {to}'s acknowledgement of {}", entries(matched.next(), last))
                 } else {
                     format!("{to} has acknowledged the whole log")
                 },

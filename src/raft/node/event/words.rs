@@ -75,6 +75,8 @@ pub struct Wording {
     pub actor: Actor,
     entry_prefix: &'static str,
     range_prefix: &'static str,
+    /// Whether the ticks that the server counts differ from those that the reader sees pass.
+    has_own_ticks: bool,
 }
 
 impl Wording {
@@ -90,6 +92,7 @@ impl Wording {
         actor: Actor::Person,
         entry_prefix: "#",
         range_prefix: "#",
+        has_own_ticks: false,
     };
     /// Several servers: `append #6`.
     pub const SEVERAL: Self = Self {
@@ -110,6 +113,18 @@ impl Wording {
     #[must_use]
     pub fn by(self, actor: Actor) -> Self {
         Self { actor, ..self }
+    }
+
+    #[must_use]
+    pub(crate) fn with_own_ticks(self, has_own_ticks: bool) -> Self {
+        Self { has_own_ticks, ..self }
+    }
+
+    /// A time that the server has measured: `9 ticks`, or `9 ticks of its own clock`.
+    pub(crate) fn ticks(self, number: u64) -> String {
+        let Self { its, plural, has_own_ticks, .. } = self;
+        let ticks = ticks(number);
+        if has_own_ticks { format!("{ticks} of {its} own clock{plural}") } else { ticks }
     }
 
     /// Chooses the singular or the plural form.

@@ -122,7 +122,7 @@ table! {
     /// Under pre-vote a server begins a term only after a majority said that it would vote for it.
     AskBeforeCampaigning("ask-before-campaigning", "Pre-vote: ask first, then start an election", "diss. 9.6", "L4", "it has not asked who would vote for it"),
     /// Under check-quorum a leader steps down if no majority replies for an election timeout.
-    QuorumKeepsLeading("quorum-keeps-leading", "Check-quorum: no majority, no leader", "diss. 6.2", "L2", "no majority has replied for an election timeout"),
+    QuorumKeepsLeading("quorum-keeps-leading", "Check-quorum: no majority, no leader", "diss. 6.2", "L2", "it has not heard from a majority for an election timeout"),
     /// Under check-quorum a server that has heard from a leader lately ignores vote requests.
     LeaderStickiness("leader-stickiness", "Check-quorum: no vote while a leader is heard", "§6, diss. 4.2.3", "L4", "it has heard from a leader lately"),
     /// A new leader answers reads only once an entry from its own term is committed.

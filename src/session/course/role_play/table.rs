@@ -297,11 +297,17 @@ fn candidate_log_text(step: &StepPreview<'_>) -> String {
     format!("Its log ends at entry {} from term {}.", last.index, last.term)
 }
 
+/// A time that the played server has measured.
+fn counted_ticks(step: &StepPreview<'_>, number: u64) -> String {
+    let is_own = step.cluster.has_own_ticks(step.me.id(), step.cluster.now(), number);
+    format!("{}{}", ticks(number), if is_own { " of your own clock" } else { "" })
+}
+
 fn leader_contact_text(step: &StepPreview<'_>) -> String {
     match step.raft.hears_leader() {
         Some(LeaderContact { leader, .. }) if leader == step.me.id() => "You lead.".to_owned(),
         Some(LeaderContact { leader, ago }) => {
-            format!("You heard your leader {leader} {} ago.", ticks(ago))
+            format!("You heard your leader {leader} {} ago.", counted_ticks(step, ago))
         }
         None => String::new(),
     }
@@ -340,7 +346,10 @@ fn election_cause_text(step: &StepPreview<'_>) -> String {
     }
     match step.waited() {
         Some(waited) => {
-            format!("Your election timer has run out: no leader for {}.", ticks(waited))
+            format!(
+                "Your election timer has run out: no leader for {}.",
+                counted_ticks(step, waited)
+            )
         }
         None => "Your election timer has run out.".to_owned(),
     }

@@ -374,7 +374,7 @@ impl Fact {
             Self::Resumed => sentence("is resumed", by_cause()),
             Self::ClockSet { thousandths } => sentence(clauses::clock(thousandths), by_cause()),
             Self::TimeoutSet { ticks: Some(ticks) } => sentence(
-                format!("has its election timeout set to {}", clauses::ticks(ticks)),
+                format!("has its election timeout set to {}", wording.ticks(ticks)),
                 by_cause(),
             ),
             Self::TimeoutSet { ticks: None } => {

@@ -268,15 +268,15 @@ pub(super) fn add_no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
     }
     let best = cx.facts.best_reach();
     let unelectable = cx.facts.reach.unelectable;
+    let both_ways = cx.facts.reach.both_ways_suffix();
     if !unelectable.is_empty() {
         let names = nodes(unelectable);
         let text = format!(
-            "{names} cannot be elected now: too many of the voters in reach have newer logs"
+            "{names} cannot be elected now: too many of the voters in reach{both_ways} have newer logs"
         );
         answer.add_rule_reason(RuleName::CandidateUpToDate, text);
     }
     let needed = best.needed();
-    let both_ways = cx.facts.reach.both_ways_suffix();
     let text = if best.counted().is_empty() {
         format!("no server that could lead reaches a voter{both_ways}")
     } else if cx.facts.are_all_servers_voters(best) && unelectable.is_empty() {

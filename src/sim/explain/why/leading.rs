@@ -219,7 +219,7 @@ fn explain_candidate(
             None => silent_voters.push(voter),
         }
     }
-    add_refusals(&refusals, "", "refused", answer);
+    add_refusals(cx, &refusals, "", "refused", answer);
     for voter in silent_voters {
         answer.add_reason(describe_missing_vote(cx, node, voter));
     }
@@ -286,12 +286,18 @@ fn find_refusal(
 }
 
 /// Adds one reason per group of voters that refuse on the same grounds: `{prefix}s2 s3 {verb}: ...`.
-fn add_refusals(refusals: &[(NodeId, Event)], prefix: &str, verb: &str, answer: &mut Answer) {
+fn add_refusals(
+    cx: &AnswerContext<'_>,
+    refusals: &[(NodeId, Event)],
+    prefix: &str,
+    verb: &str,
+    answer: &mut Answer,
+) {
     for (voter, refusal) in refusals {
-        let grounds = vote_reason(*voter, refusal, Wording::ONE);
+        let grounds = vote_reason(cx, *voter, refusal, Wording::ONE);
         let mut group = NodeSet::EMPTY;
         for (other_voter, other_refusal) in refusals {
-            if vote_reason(*other_voter, other_refusal, Wording::ONE) == grounds {
+            if vote_reason(cx, *other_voter, other_refusal, Wording::ONE) == grounds {
                 group.insert(*other_voter);
             }
         }
@@ -300,13 +306,18 @@ fn add_refusals(refusals: &[(NodeId, Event)], prefix: &str, verb: &str, answer: 
             continue;
         }
         let wording = if group.len() > 1 { Wording::SEVERAL } else { Wording::ONE };
-        let reason = vote_reason(*voter, refusal, wording);
+        let reason = vote_reason(cx, *voter, refusal, wording);
         let rule = refusal.rule(*voter).unwrap_or(RuleName::OneVotePerTerm);
         answer.add_rule_reason(rule, format!("{prefix}{} {verb}: {reason}", group.listed()));
     }
 }
 
-pub(super) fn vote_reason(voter: NodeId, event: &Event, wording: Wording) -> String {
+pub(super) fn vote_reason(
+    cx: &AnswerContext<'_>,
+    voter: NodeId,
+    event: &Event,
+    wording: Wording,
+) -> String {
     // An equal log is refused only if this rule is off.
     let off = match *event {
         Event::VoteDenied { why: VoteDenial::LogBehind { mine, theirs }, .. }
@@ -315,9 +326,10 @@ pub(super) fn vote_reason(voter: NodeId, event: &Event, wording: Wording) -> Str
         }
         _ => None,
     };
-    let reply =
-        ClusterEvent { node: Some(voter), off, ..ClusterEvent::unrecorded(Fact::Node(*event)) };
-    describe(&reply, &(), wording).explanation.because
+    let view = cx.facts.view;
+    let reply = ClusterEvent::unrecorded(Fact::Node(*event));
+    let reply = ClusterEvent { node: Some(voter), tick: view.now(), off, ..reply };
+    describe(&reply, &view, wording).explanation.because
 }
 
 /// The reason that a vote is missing although it was not refused.
@@ -431,7 +443,7 @@ fn explain_prospects(
             None => {}
         }
     }
-    add_refusals(&refusals, &format!("if {id} asked now, "), "would refuse", answer);
+    add_refusals(cx, &refusals, &format!("if {id} asked now, "), "would refuse", answer);
 
     let mut supporters = NodeSet::from_iter([id]);
     for (voter, grant) in grants {

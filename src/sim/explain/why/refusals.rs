@@ -74,7 +74,7 @@ fn explain_refused_vote(
     }
     let Some(reply) = would_reply(voter, candidate_node) else { return };
     let verb = if is_granted(&reply) { "agree" } else { "refuse" };
-    let reason = vote_reason(id, &reply, Wording::ONE);
+    let reason = vote_reason(cx, id, &reply, Wording::ONE);
     answer.add_reason(format!("if {candidate} asked now, {id} would {verb}: {reason}"));
     let grants_vote = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.node == Some(id)

@@ -115,7 +115,7 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
         {
             let appends = count(unanswered_max, "append", "appends");
             answer.add_reason(format!(
-                "{peer} has not replied to {appends}, and gets no more until it does"
+                "it lacks {peer}'s reply to {appends}, and sends no more until one arrives"
             ));
         }
     }

@@ -13,11 +13,11 @@ mod refusals;
 pub(crate) mod removed;
 
 use super::Explanation;
-use crate::raft::ids::NodeSet;
+use crate::raft::ids::{NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
-use crate::raft::node::event::{CampaignCause, CommitHold, VoteDenial};
+use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDenial};
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
@@ -49,7 +49,9 @@ pub(crate) fn describe(
     run: &dyn Circumstances,
     wording: Wording,
 ) -> Description {
-    let wording = wording.by(run.known_actor(event).unwrap_or(wording.actor));
+    let wording = wording
+        .by(run.known_actor(event).unwrap_or(wording.actor))
+        .with_own_ticks(has_own_ticks(event, run).unwrap_or(false));
     let declared = event.fact.sentence_as(event.node, event.cause, wording);
     let (rule, because) =
         reason_in(run, event, wording).unwrap_or_else(|| (event.rule(), declared.because.clone()));
@@ -122,6 +124,23 @@ pub(crate) fn refusals_after_voting(voters: NodeSet) -> String {
     format!("{} refuse other candidates: they have already voted", join_with("and", voters.iter()))
 }
 
+/// Whether the ticks that an event counts may differ from those of the global clock. `None` if it counts none.
+fn has_own_ticks(event: &ClusterEvent, run: &dyn Circumstances) -> Option<bool> {
+    let ticks_passed = match event.fact {
+        Fact::Node(
+            Event::Campaign { why: CampaignCause::Timeout { after }, .. }
+            | Event::Precampaign { why: CampaignCause::Timeout { after }, .. },
+        ) => after,
+        Fact::Node(
+            Event::RequestIgnored { heard, .. }
+            | Event::PrevoteDenied { why: PrevoteDenial::HearsLeader(heard), .. },
+        ) => heard.ago,
+        Fact::TimeoutSet { .. } => 0,
+        _ => return None,
+    };
+    Some(run.cluster()?.has_own_ticks(event.node?, event.tick, ticks_passed))
+}
+
 /// Says what happened. The result's reason is not used.
 fn main_clause(
     event: &ClusterEvent,
@@ -155,6 +174,12 @@ fn main_clause(
         {
             Some(format!("append{} {from}'s {}", wording.s, wording.entries(first, last)))
         }
+        // The picture shows the votes of a later election.
+        Fact::Node(Event::VoteCounted { term, votes, needed, members, .. })
+            if votes.len() <= needed && term_now(event, run).is_some_and(|now| now > term) =>
+        {
+            Some(format!("had {} of {members} votes in term {term}", votes.len()))
+        }
         Fact::Node(Event::Heartbeat { .. })
             if run.cluster().is_some_and(|cluster| !cluster.rules().is_pipelining()) =>
         {
@@ -163,6 +188,10 @@ fn main_clause(
         _ => None,
     };
     clause.map_or(declared, |clause| sentence(clause, ""))
+}
+
+fn term_now(event: &ClusterEvent, run: &dyn Circumstances) -> Option<Term> {
+    Some(run.cluster()?.node(event.node?)?.hard_state().term)
 }
 
 /// The rule and the reason for an event, if they depend on its circumstances.

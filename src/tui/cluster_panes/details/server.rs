@@ -250,7 +250,7 @@ fn add_leader_state(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
 
 fn add_leader_reach(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
     if let Some((ticks_left, _)) = view.facts.steps_down(leader) {
-        let when = format!("in {}", words::count(ticks_left, "tick", "ticks"));
+        let when = format!("in {}", view.facts.own_ticks(leader, ticks_left));
         sheet.fact_with("steps down", when, "if no more replies arrive");
     }
     let reach = view.facts.reached(leader);
@@ -313,17 +313,19 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if let Some(silent_ticks) = node.ticks_since_heartbeat() {
         let interval = view.cluster.setup().node.heartbeat_ticks;
         let elapsed = format!("{}/{interval}", silent_ticks.min(interval));
-        let remark = if view.cluster.rules().is_pipelining() {
-            "ticks since the last one"
+        let since = if view.cluster.rules().is_pipelining() {
+            " since the last one"
         } else {
-            "ticks, the longest since an append"
+            ", the longest since an append"
         };
-        sheet.fact_with("heartbeat", elapsed, remark);
+        let is_own = view.cluster.has_own_ticks(node.id(), view.cluster.now(), silent_ticks);
+        let ticks = if is_own { "of its own ticks" } else { "ticks" };
+        sheet.fact_with("heartbeat", elapsed, format!("{ticks}{since}"));
     } else {
         add_election_timer(view, node, sheet);
     }
     if let Some(timeout) = node.forced_timeout() {
-        sheet.fact_with("timeout", words::count(timeout, "tick", "ticks"), "set by you");
+        sheet.fact_with("timeout", view.facts.own_ticks(node, timeout), "set by you");
     }
     let rate = node.clock_rate();
     if rate != NORMAL_CLOCK_RATE {
@@ -341,7 +343,7 @@ fn add_election_timer(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     };
     match view.facts.timer(node) {
         TimerStatus::RunsOut { after: ticks_left, exact: is_exact } => {
-            let about = if is_exact { "" } else { "about " };
+            let about = if is_exact { "" } else { "of its own ticks; about " };
             let ticks = words::count(ticks_left, "tick", "ticks");
             sheet.fact_with("timer", elapsed, format!("{about}{ticks} left"));
         }

@@ -2,7 +2,7 @@
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
-use crate::raft::node::event::words::{Wording, against, compared_as, nodes, ticks};
+use crate::raft::node::event::words::{Wording, against, compared_as, nodes};
 use crate::raft::node::rules::prevote::LeaderContact;
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -33,11 +33,11 @@ pub enum CampaignCause {
 impl CampaignCause {
     pub(in crate::raft::node::event) fn clause(
         self,
-        Wording { its, plural, actor, .. }: Wording,
+        wording @ Wording { its, plural, actor, .. }: Wording,
     ) -> String {
         match self {
             Self::Timeout { after } => {
-                let after = ticks(after);
+                let after = wording.ticks(after);
                 format!("{its} election timer{plural} ran out after {after} without a leader")
             }
             Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
@@ -241,7 +241,7 @@ impl LeaderContact {
                 .to_owned(),
             Self { leader, ago: 0 } => format!("{it} {has} just heard from {its} leader {leader}"),
             Self { leader, ago } => {
-                format!("{it} heard from {its} leader {leader} {} ago", ticks(ago))
+                format!("{it} heard from {its} leader {leader} {} ago", wording.ticks(ago))
             }
         }
     }
@@ -328,12 +328,13 @@ impl StepDown {
             }
             Self::LeaderOfOwnTerm { leader } => format!("{leader} already leads term {term}"),
             Self::NoQuorum { heard, needed } => {
-                let voters = if heard.is_empty() {
-                    "no other voter".to_owned()
+                // Others may have sent replies that were lost.
+                let replies = if heard.is_empty() {
+                    "no other voter's reply arrived".to_owned()
                 } else {
-                    format!("only {}", nodes(heard))
+                    format!("replies arrived only from {}", nodes(heard))
                 };
-                format!("{voters} replied within an election timeout, and a majority is {needed}")
+                format!("{replies} within an election timeout, and a majority is {needed}")
             }
             Self::Removed => "it has committed its own removal".to_owned(),
         }
