@@ -4,6 +4,7 @@
 use super::conflict::first_conflict_between;
 use super::election::{grants_vote, is_about_to_ask, voters_to_ask_again};
 use super::facts::Facts;
+use super::links::LinkFault;
 use super::wording::removed::Deletion;
 use super::wording::{Circumstances, OnCopy};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
@@ -23,13 +24,30 @@ pub(crate) enum Conclusion {
     SplitVote(SplitVote),
 }
 
-/// A leader reaches a majority and has committed all that it can, and every running server that it reaches has caught up.
-#[derive(Clone, Copy, Debug)]
+impl Conclusion {
+    /// Whether it still describes the cluster. A round can go on after a conclusion, and its caption can stay for longer.
+    pub(super) fn holds_in(&self, view: ClusterView<'_>) -> bool {
+        match self {
+            Self::Rest(rest) => Rest::of(view) == Some(*rest),
+            // It only says what a message would do.
+            Self::Conflict(_) => true,
+            Self::SplitVote(split_vote) => {
+                let now = SplitVote::of(view, Term::ZERO, |_, term| term == split_vote.term);
+                now.as_ref() == Some(split_vote) && !envelopes(view).any(may_bring_vote)
+            }
+        }
+    }
+}
+
+/// A leader reaches a majority in both directions and has committed all that it can, and those servers have caught up.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Rest {
     pub(super) leader: NodeId,
     pub(super) term: Term,
-    /// The leader, and the running servers that it reaches.
+    /// The leader, and the running servers that get its appends and can reply.
     pub(super) servers: NodeSet,
+    /// Whether the leader has an open link to some other running server.
+    pub(super) reaches_others: bool,
     pub(super) has_all_servers: bool,
     pub(super) commit: Index,
     pub(super) last: Index,
@@ -66,10 +84,15 @@ impl Rest {
             servers.insert(node.id());
         }
         let is_noop = leader.log().entry(last.index).is_some_and(|it| it.payload == Payload::Noop);
-        leader.raft()?.tally(servers).is_enough().then_some(Self {
+        let is_broken = |to| {
+            [LinkFault::Cut, LinkFault::Lose].iter().any(|it| it.applies(view.network(), id, to))
+        };
+        let mut others = view.nodes().filter(|it| it.is_running() && !servers.contains(it.id()));
+        leader.raft()?.tally(servers).is_enough().then(|| Self {
             leader: id,
             term,
             servers,
+            reaches_others: others.any(|it| !is_broken(it.id())),
             has_all_servers: servers.len() == view.node_count(),
             commit,
             last: last.index,
@@ -149,7 +172,7 @@ impl Conflict {
 }
 
 /// A term has several candidates and no winner, and no more votes are on their way.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct SplitVote {
     pub(crate) term: Term,
     /// The votes of each candidate.
@@ -175,17 +198,24 @@ impl SplitVote {
         let term = candidates.iter().map(term_of).filter(is_contested).max()?;
         candidates.retain(|it| term_of(it) == term);
 
-        let may_bring_vote = |it: &Envelope| {
-            it.term == term && (it.message.kind() == MessageKind::Vote || grants_vote(&it.message))
-        };
-        let in_flight = view.messages_in_flight().map(|flight| &flight.envelope);
-        let mut envelopes = in_flight.chain(view.nodes().flat_map(NodeView::outbox));
-        if envelopes.any(may_bring_vote) || candidates.iter().any(|it| may_gain_vote(view, *it)) {
+        if envelopes(view).any(|it| it.term == term && may_bring_vote(it))
+            || candidates.iter().any(|it| may_gain_vote(view, *it))
+        {
             return None;
         }
         let tallies = candidates.iter().filter_map(|it| Some(it.raft()?.vote_tally())).collect();
         Some(Self { term, tallies })
     }
+}
+
+/// The messages that are in flight, or wait for a disk.
+fn envelopes(view: ClusterView<'_>) -> impl Iterator<Item = &Envelope> {
+    let in_flight = view.messages_in_flight().map(|flight| &flight.envelope);
+    in_flight.chain(view.nodes().flat_map(NodeView::outbox))
+}
+
+fn may_bring_vote(envelope: &Envelope) -> bool {
+    envelope.message.kind() == MessageKind::Vote || grants_vote(&envelope.message)
 }
 
 /// Whether a candidate will still ask a voter that may grant its request.

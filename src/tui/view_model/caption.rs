@@ -64,7 +64,7 @@ impl View<'_> {
     ) -> (String, Option<String>) {
         let Some(row) = &passage.row else {
             let words =
-                conclusion_words(passage.events[0], &passage.events).expect("it has no row");
+                conclusion_words(self, passage.events[0], &passage.events).expect("it has no row");
             return (
                 words.sentence,
                 words.explanation.filter(|_| main.is_some() || words.needs_explanation),
@@ -142,12 +142,13 @@ impl View<'_> {
 
 /// Words a conclusion, together with those among `events` that are like it. Returns `None` for any other key event.
 pub(crate) fn conclusion_words(
+    view: &View<'_>,
     key_event: &KeyEvent,
     events: &[&KeyEvent],
 ) -> Option<ConclusionWords> {
     let conflicts = events.iter().filter_map(|it| it.conflict());
     let alike = conflicts.filter(|it| key_event.conflict().is_some_and(|own| own.is_like(it)));
-    Some(key_event.conclusion.as_ref()?.words(alike.map(|it| it.follower).collect()))
+    Some(key_event.conclusion.as_ref()?.words(alike.map(|it| it.follower).collect(), view.cluster))
 }
 
 /// The refusals that one sentence replaces, at the place of the last, and their servers. A refusal is never moved behind

@@ -4,6 +4,7 @@ use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::Tally;
 use crate::raft::node::event::words::entries;
 use crate::raft::text::number_word;
+use crate::sim::cluster::ClusterView;
 use crate::sim::explain::conclusions::{Conclusion, Conflict, Rest, SplitVote};
 use crate::sim::explain::logs::joined;
 use std::cmp::Reverse;
@@ -18,38 +19,51 @@ pub(crate) struct ConclusionWords {
 }
 
 impl Conclusion {
-    /// `followers` are the receivers of a conflict's message, and of all messages that are like it.
-    pub(crate) fn words(&self, followers: NodeSet) -> ConclusionWords {
-        match self {
-            Self::Rest(rest) => describe_rest(*rest),
+    /// `followers` are the receivers of a conflict's message, and of all messages that are like it. What no longer holds
+    /// `now` is told in the past tense.
+    pub(crate) fn words(&self, followers: NodeSet, now: ClusterView<'_>) -> ConclusionWords {
+        let holds = self.holds_in(now);
+        let mut words = match self {
+            Self::Rest(rest) => describe_rest(*rest, holds),
             Self::Conflict(conflict) => describe_conflict(conflict, followers),
-            Self::SplitVote(split_vote) => describe_split_vote(split_vote),
-        }
+            Self::SplitVote(split_vote) => describe_split_vote(split_vote, holds),
+        };
+        words.explanation.take_if(|_| !holds);
+        words
     }
 }
 
-fn describe_rest(rest: Rest) -> ConclusionWords {
+/// The form of "to have" for this many servers.
+fn have(count: usize, is_present: bool) -> &'static str {
+    match count {
+        _ if !is_present => "had",
+        1 => "has",
+        _ => "have",
+    }
+}
+
+fn describe_rest(rest: Rest, holds: bool) -> ConclusionWords {
     let Rest { leader, term, servers, commit, last, .. } = rest;
     let followers = servers.difference(NodeSet::from_iter([leader]));
     let is_held_back = commit < last;
     let sentence = if is_held_back || last == Index::ZERO {
         match followers.len() {
-            0 => format!("{leader} leads term {term}"),
+            0 if holds => format!("{leader} leads term {term}"),
+            0 => format!("{leader} led term {term}"),
+            _ if !holds => format!("{} followed {leader} in term {term}", joined(followers)),
             1 => format!("{} follows {leader} in term {term}", joined(followers)),
             _ => format!("{} follow {leader} in term {term}", joined(followers)),
         }
     } else {
         let subject = match servers.len() {
-            1 => format!("{leader} has"),
-            count @ 3.. if rest.has_all_servers => {
-                format!("all {} servers have", number_word(count))
-            }
-            _ => format!("{} have", joined(servers)),
+            count @ 3.. if rest.has_all_servers => format!("all {} servers", number_word(count)),
+            _ => joined(servers),
         };
+        let have = have(servers.len(), holds);
         if rest.ends_with_own_noop {
-            format!("{subject} committed {leader}'s no-op")
+            format!("{subject} {have} committed {leader}'s no-op")
         } else {
-            format!("{subject} committed everything up to #{last}")
+            format!("{subject} {have} committed everything up to #{last}")
         }
     };
     let explanation = if is_held_back {
@@ -59,10 +73,15 @@ fn describe_rest(rest: Rest) -> ConclusionWords {
             "{old} {is} from before {leader}'s term, so {leader} can commit {it} only with a new write (§5.4.2)."
         ))
     } else {
-        let whom =
-            if rest.has_all_servers { "every follower" } else { "every server that it reaches" };
+        let who_has = if rest.has_all_servers {
+            "every follower has".to_owned()
+        } else if rest.reaches_others {
+            format!("{} {}", joined(followers), have(followers.len(), true))
+        } else {
+            "every server that it reaches has".to_owned()
+        };
         let has_replicated = !followers.is_empty() && last > Index::ZERO;
-        has_replicated.then(|| format!("{leader} leads, and {whom} has all of its entries."))
+        has_replicated.then(|| format!("{leader} leads, and {who_has} all of its entries."))
     };
     ConclusionWords { sentence, explanation, needs_explanation: is_held_back }
 }
@@ -81,19 +100,23 @@ fn describe_conflict(conflict: &Conflict, followers: NodeSet) -> ConclusionWords
     }
 }
 
-fn describe_split_vote(split_vote: &SplitVote) -> ConclusionWords {
+fn describe_split_vote(split_vote: &SplitVote, holds: bool) -> ConclusionWords {
     let count = |tally: &Tally| (tally.counted().len(), tally.voters().len());
     let mut tallies = split_vote.tallies.clone();
     tallies.sort_by_key(|it| Reverse(count(it)));
     let clauses = tallies.chunk_by(|a, b| count(a) == count(b)).map(|tied| {
         let (votes, voters) = count(&tied[0]);
         let candidates = joined(tied.iter().map(|it| it.server()).collect());
-        let (has, each) = if tied.len() == 1 { ("has", "") } else { ("have", " each") };
-        format!("{candidates} {has} {votes} of {voters} votes{each}")
+        let each = if tied.len() == 1 { "" } else { " each" };
+        format!("{candidates} {} {votes} of {voters} votes{each}", have(tied.len(), holds))
     });
     let clauses = clauses.collect::<Vec<_>>().join("; ");
     ConclusionWords {
-        sentence: format!("no candidate has won term {}: {clauses}", split_vote.term),
+        sentence: format!(
+            "no candidate {} won term {}: {clauses}",
+            have(1, holds),
+            split_vote.term
+        ),
         explanation: Some("No more votes are in flight.".to_owned()),
         needs_explanation: false,
     }

@@ -92,8 +92,8 @@ pub(super) enum MainRow<'a> {
     Listed(usize),
     /// The events of the frame's subject, which are too routine to have a row. Never empty.
     Unlisted(Vec<&'a ClusterEvent>),
-    /// A milestone's conclusion, with an event of its step.
-    Conclusion(&'a ClusterEvent, ConclusionWords),
+    /// A milestone's conclusion, with an event of its step, and the milestone's first event after that step.
+    Conclusion { event: &'a ClusterEvent, words: ConclusionWords, next: Option<EventId> },
 }
 
 /// Whether the pane chooses the row of its cursor. It does until the user focuses the pane or moves the cursor.
@@ -128,9 +128,14 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
 fn row_of_milestone<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>> {
     let milestone = view.current_milestone().filter(|_| view.listed_number().is_none())?;
     let main = milestone.main_event()?;
-    if let Some(words) = conclusion_words(main, &milestone.events) {
-        return (view.ui.filter == FeedFilter::Off)
-            .then_some(MainRow::Conclusion(&main.event, words));
+    if let Some(words) = conclusion_words(view, main, &milestone.events) {
+        let mut later = milestone.events.iter().skip_while(|it| !std::ptr::eq(**it, main));
+        let next = later.find(|it| it.conclusion.is_none()).map(|it| it.event.id);
+        return (view.ui.filter == FeedFilter::Off).then_some(MainRow::Conclusion {
+            event: &main.event,
+            words,
+            next,
+        });
     }
     row_of_events(view, std::slice::from_ref(&main.event), &|it| it.id == main.event.id, first_row)
 }

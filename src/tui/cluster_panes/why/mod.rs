@@ -321,7 +321,7 @@ impl<'a> VisibleRows<'a> {
         let main_row = main_row::main_row(view, first);
         let cursor = match main_row {
             Some(MainRow::Listed(index)) => Some(index),
-            Some(MainRow::Unlisted(_) | MainRow::Conclusion(..)) => None,
+            Some(MainRow::Unlisted(_) | MainRow::Conclusion { .. }) => None,
             None => Some(scroll.cursor),
         };
         let mut rows = Vec::new();
@@ -351,10 +351,11 @@ impl<'a> VisibleRows<'a> {
                 rows.insert(rows.partition_point(|row| row.step[0].id < main.step[0].id), main);
                 return Self { rows, cursor };
             }
-            Some(MainRow::Conclusion(event, words)) => {
+            Some(MainRow::Conclusion { event, words, next }) => {
                 let main = WrappedRow::of_conclusion(view, event, words, area);
                 let mut rows = fitter.newest_beside(&main, first..extent.count);
-                rows.push(main);
+                let is_earlier = |row: &WrappedRow<'_>| next.is_none_or(|it| row.step[0].id < it);
+                rows.insert(rows.partition_point(is_earlier), main);
                 return Self { rows, cursor };
             }
             None if scroll.cursor < first => {}
