@@ -11,6 +11,8 @@ use crate::sim::play::statement::Instruction;
 const LOOK_AHEAD_TICKS_MAX: u64 = 500;
 /// The look-ahead also ends after this many steps, so that the key press stays responsive with a busy cluster.
 pub(super) const STEPS_MAX: u64 = 10_000;
+/// The same limit for a frame that checks whether to offer the key.
+pub(super) const OFFER_STEPS_MAX: u64 = 1_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StepAhead {
@@ -28,12 +30,13 @@ pub(super) struct LookAhead {
     /// Whether the last step was an action of chaos, which has only one turn before each tick.
     has_chaos_acted: bool,
     start: Tick,
+    steps_max: u64,
     buffer: EventBuffer,
 }
 
 impl LookAhead {
-    pub(super) fn new(mut run: Run, chaos: Option<Chaos>) -> Self {
-        begin_steps(&mut run);
+    pub(super) fn new(mut run: Run, chaos: Option<Chaos>, steps_max: u64) -> Self {
+        begin_steps(&mut run, steps_max);
         let start = run.view().now();
         Self {
             run,
@@ -41,6 +44,7 @@ impl LookAhead {
             chaos,
             has_chaos_acted: false,
             start,
+            steps_max,
             buffer: EventBuffer::default(),
         }
     }
@@ -61,7 +65,7 @@ impl LookAhead {
             self.has_chaos_acted = true;
             run.execute(&Instruction::act(action), buffer)
                 .expect("chaos names only servers that exist");
-            begin_steps(run);
+            begin_steps(run, self.steps_max);
             return Some(StepAhead::Chaos);
         }
         run.advance(buffer).ok().filter(|status| *status == PlanStatus::More)?;
@@ -82,6 +86,6 @@ impl LookAhead {
     }
 }
 
-fn begin_steps(run: &mut Run) {
-    run.begin(&Instruction::act(Action::Step(STEPS_MAX))).expect("time can always pass");
+fn begin_steps(run: &mut Run, count: u64) {
+    run.begin(&Instruction::act(Action::Step(count))).expect("time can always pass");
 }

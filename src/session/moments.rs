@@ -3,7 +3,7 @@
 //! After going back, the steps already recorded ahead are the *known path*. Going forward replays them, and performs
 //! new actions only at their end.
 
-use super::look_ahead::STEPS_MAX;
+use super::look_ahead::{OFFER_STEPS_MAX, STEPS_MAX};
 use super::milestones::NoMilestone;
 use super::next_message::{self, MessageSearch, NoMessage};
 use super::opening::{At, Opening};
@@ -180,9 +180,25 @@ impl Simulation {
         if self.narrator().goal_ahead().is_some() {
             self.prepare_user_action();
         }
-        let destination = next_message::count_steps(self.trial_copy(), self.chaos.clone(), server)?;
+        let destination =
+            next_message::count_steps(self.trial_copy(), self.chaos.clone(), server, STEPS_MAX)?;
         self.queue_action(Action::Step(destination.position));
         Ok(destination.skipped_replies)
+    }
+
+    /// Whether a server receives a message soon, if only time passes.
+    pub(crate) fn has_next_message(&self, server: NodeId) -> bool {
+        next_message::count_steps(self.trial_copy(), self.chaos.clone(), server, OFFER_STEPS_MAX)
+            .is_ok()
+    }
+
+    /// Whether a milestone comes soon, if only time passes.
+    pub(crate) fn has_next_milestone(&self) -> bool {
+        self.count_steps_to_milestone(OFFER_STEPS_MAX).is_ok()
+    }
+
+    fn count_steps_to_milestone(&self, steps_max: u64) -> Result<u64, NoMilestone> {
+        self.milestones().count_steps_to_next(self.trial_copy(), self.chaos.clone(), steps_max)
     }
 
     /// Goes forward to the next milestone: along the known path, then through the rest of the open play, and then by
@@ -201,7 +217,7 @@ impl Simulation {
             self.player.opening = Some(Box::new(Opening::MilestoneAfter(start.steps)));
             return Ok(());
         } else {
-            self.milestones().count_steps_to_next(self.trial_copy(), self.chaos.clone())
+            self.count_steps_to_milestone(STEPS_MAX)
         };
         if count.is_err() && !self.history.is_at(start) {
             self.go_to(start)?;

@@ -150,6 +150,7 @@ pub(super) fn count_steps(
     run: Run,
     chaos: Option<Chaos>,
     server: NodeId,
+    steps_max: u64,
 ) -> Result<Destination<u64>, NoMessage> {
     match run.view().node(server) {
         Some(node) if node.is_paused() => return Err(NoMessage::Paused(server)),
@@ -159,7 +160,7 @@ pub(super) fn count_steps(
     let violation_count = run.checker().violations().len();
     let mut search = MessageSearch::new(server, &facts_of(&run));
     let mut losses = Losses::default();
-    let mut ahead = LookAhead::new(run, chaos);
+    let mut ahead = LookAhead::new(run, chaos, steps_max);
     while let Some(step) = ahead.advance() {
         if step == StepAhead::Chaos {
             if search.destination.is_some() {

@@ -7,6 +7,7 @@
 
 pub(super) mod rounds;
 mod rule;
+mod term_rise;
 
 use super::chaos::Chaos;
 use super::feed::Feed;
@@ -24,6 +25,7 @@ use crate::sim::play::Run;
 use rounds::{FinishedStep, Round};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use term_rise::{TermChanges, TermRise};
 use thiserror::Error;
 
 /// Why an event matters, the most important first.
@@ -134,6 +136,8 @@ pub(crate) enum NoMilestone {
     AtRest,
     #[error("There is no milestone in the next {0} ticks.")]
     NoneWithin(u64),
+    #[error("There is no milestone in the next {0} ticks, but {1} without a winner.")]
+    OnlyTermsRise(u64, TermRise),
     #[error("there is no later milestone in this run")]
     NoneLeft,
     #[error("this is the start of the run")]
@@ -259,6 +263,7 @@ impl<'a> Milestones<'a> {
         self,
         copy: Run,
         chaos: Option<Chaos>,
+        steps_max: u64,
     ) -> Result<u64, NoMilestone> {
         let mut moment = self.history.here();
         let recent: Vec<_> =
@@ -268,13 +273,15 @@ impl<'a> Milestones<'a> {
             key_events.push(moment.branch, key_event.clone());
         }
         let is_at_rest = chaos.is_none() && Rest::is_lasting(&facts_of(&copy));
-        let mut ahead = LookAhead::new(copy, chaos);
+        let mut terms = TermChanges::default();
+        let mut ahead = LookAhead::new(copy, chaos, steps_max);
         let mut found: Option<(Round, u64)> = None;
         while let Some(step) = ahead.advance() {
             if step == StepAhead::Chaos {
                 return Ok(found.map_or(ahead.step_count, |(_, count)| count));
             }
             moment.steps += 1;
+            terms.observe(ahead.events());
             FinishedStep { history: self.history, moment, run: &ahead.run, events: ahead.events() }
                 .record(&mut key_events);
             if let Some(newest) =
@@ -289,10 +296,12 @@ impl<'a> Milestones<'a> {
                 break;
             }
         }
-        match found {
-            Some((_, count)) => Ok(count),
-            None if is_at_rest => Err(NoMilestone::AtRest),
-            None => Err(NoMilestone::NoneWithin(ahead.ticks_covered())),
+        let ticks = ahead.ticks_covered();
+        match (found, terms.rise(self.history.view(), ticks)) {
+            (Some((_, count)), _) => Ok(count),
+            (None, Some(rise)) => Err(NoMilestone::OnlyTermsRise(ticks, rise)),
+            (None, None) if is_at_rest => Err(NoMilestone::AtRest),
+            (None, None) => Err(NoMilestone::NoneWithin(ticks)),
         }
     }
 }

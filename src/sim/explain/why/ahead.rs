@@ -38,7 +38,7 @@ pub(crate) type EventFilter<'a> = &'a dyn Fn(&ClusterEvent, ClusterView<'_>) -> 
 /// A statement that the user could run, and its action.
 #[derive(Clone, Debug)]
 pub(crate) struct Suggestion {
-    statement: String,
+    pub(crate) statement: String,
     action: Action,
 }
 
@@ -130,7 +130,7 @@ impl Suggestion {
     }
 
     /// The statements that end the current faults of processes, links, disks and clocks, and switch rules back on.
-    fn remedies(view: ClusterView<'_>) -> Vec<Self> {
+    pub(crate) fn remedies(view: ClusterView<'_>) -> Vec<Self> {
         let network = view.network();
         let mut suggestions: Vec<_> = view.nodes().filter_map(Self::remedy_for).collect();
         if network.has_cuts() {

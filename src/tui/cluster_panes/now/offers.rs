@@ -10,10 +10,11 @@ use crate::sim::explain::conflict::Divergence;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::situation::Situation;
 use crate::sim::explain::topics::Topic;
+use crate::sim::explain::why::ahead::Suggestion;
 use crate::tui::cluster_panes::logs::{self, TableKind};
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
-use crate::tui::view_model::keymap::conditions::server_to_restart;
+use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, server_to_restart};
 use crate::tui::view_model::keymap::{BindingId, topmost_binding};
 use crate::tui::view_model::{View, words};
 use ratatui::text::{Line, Span};
@@ -21,7 +22,7 @@ use ratatui::text::{Line, Span};
 pub(crate) const ZOOM_LABEL: &str = "full logs";
 
 /// A suggested key, and what it does.
-pub(super) struct Offer {
+pub(crate) struct Offer {
     /// The server that must be selected before the key is pressed.
     server: Option<NodeId>,
     binding: BindingId,
@@ -44,6 +45,26 @@ impl Offer {
 
     pub(super) fn is_zoom(&self) -> bool {
         self.binding == BindingId::Zoom
+    }
+
+    fn is_remedy(&self) -> bool {
+        use BindingId::{CommandPrompt, Heal, PauseServer, Restart};
+        matches!(self.binding, Restart | PauseServer | Heal | CommandPrompt)
+    }
+
+    /// Whether the key has another meaning now. `n` and `N` also turn a play's pages, and go through a search's matches.
+    fn is_shadowed(&self, view: &View<'_>) -> bool {
+        let topmost = topmost_binding(view.keymap.key(self.binding), view);
+        topmost.is_none_or(|(binding, _)| !binding.is(self.binding))
+    }
+
+    /// One of the [`remedies`] as part of a sentence: `2 then r restarts s2`.
+    pub(crate) fn as_clause(&self, view: &View<'_>) -> String {
+        let keys = words::key_sequence(self.keys(view).into_iter().map(name));
+        match self.binding {
+            BindingId::CommandPrompt => format!("`{keys}{}` ends a fault", self.label),
+            _ => format!("{keys} {}", self.label.replacen(' ', "s ", 1)),
+        }
     }
 
     /// The server's digit, unless the key reaches that server anyway, and then the binding's key.
@@ -108,12 +129,13 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     }
     let mut offers = Vec::new();
     // While the clock runs, these would come and go with the messages, and shift the others.
-    if !view.ui.is_running {
-        offers.extend(next_milestone(view, situation));
+    let is_paused = !view.ui.is_running;
+    let has_next = is_paused && has_next_milestone(view, situation);
+    if is_paused {
+        offers.extend(has_next.then(|| Offer::new(BindingId::NextMilestone, "next")));
         let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);
         offers.extend(is_voting.then(|| Offer::new(BindingId::Step, "step")));
-        let follow = |id| Offer::on(id, BindingId::FollowServer, &format!("follow {id}"));
-        offers.extend(unrepaired_server(view).map(follow));
+        offers.extend(follow(view));
     }
     if matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
         && view.can_review_repair()
@@ -121,27 +143,47 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         offers.push(Offer::new(BindingId::PreviousMilestone, "review the repair"));
     }
     offers.extend(actions(view, situation));
-    if offers.is_empty() && !view.ui.is_running {
+    if is_paused && !has_next && !offers.iter().any(Offer::is_remedy) {
+        offers.extend(remedies(view));
+    }
+    offers.retain(|offer| !offer.is_shadowed(view));
+    if offers.is_empty() && is_paused {
         offers.push(Offer::new(BindingId::RunOrPause, "run"));
     }
     offers
 }
 
-/// The offer to go on, unless the cluster stays as it is until the user acts.
-fn next_milestone(view: &View<'_>, situation: Situation<'_>) -> Option<Offer> {
+/// Whether there is a milestone to go on to, and more reason to wait for it than to act.
+fn has_next_milestone(view: &View<'_>, situation: Situation<'_>) -> bool {
     let is_at_rest = match situation {
         Situation::NoMajority { .. } => view.topics().iter().next().is_none(),
         // Writes from a load are not milestones.
         Situation::Write { entry: None, .. } => true,
         _ => Rest::of(view.cluster).is_some(),
     };
-    if is_at_rest && view.simulation.chaos.is_none() {
-        return None;
+    (!is_at_rest || view.simulation.chaos.is_some()) && view.simulation.has_next_milestone()
+}
+
+/// The offers that bring servers back or connect them again. If no key does that, a statement that ends some other fault.
+pub(crate) fn remedies(view: &View<'_>) -> Vec<Offer> {
+    let paused = view.cluster.nodes().find(|node| node.is_paused() && has_digit(node.id()));
+    let keys = [restart(view), paused.map(|node| resume(node.id())), heal(view)];
+    if keys.iter().any(Option::is_some) {
+        return keys.into_iter().flatten().collect();
     }
-    // The same key turns a play's page, and goes to the next match of a search.
-    let id = BindingId::NextMilestone;
-    let (binding, _) = topmost_binding(view.keymap.key(id), view)?;
-    binding.is(id).then(|| Offer::new(id, "next"))
+    let mut statements = Suggestion::remedies(view.cluster).into_iter().map(|it| it.statement);
+    // No link is cut, and a rule that is off is an experiment rather than a fault.
+    let statement = statements.find(|it| it != "heal" && !it.starts_with("mend"));
+    Vec::from_iter(statement.map(|it| Offer::statement(&it)))
+}
+
+fn has_digit(server: NodeId) -> bool {
+    server.0 <= SERVERS_MAX
+}
+
+fn follow(view: &View<'_>) -> Option<Offer> {
+    let server = unrepaired_server(view).filter(|it| view.simulation.has_next_message(*it))?;
+    Some(Offer::on(server, BindingId::FollowServer, &format!("follow {server}")))
 }
 
 /// A server whose log has yet to be repaired. The selected one is preferred.
@@ -162,9 +204,7 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             Disturbance::SlowRoundTrip(round_trip) => {
                 Vec::from(round_trip.remedies().map(|text| Offer::statement(&text)))
             }
-            Disturbance::Paused(id) => {
-                vec![Offer::on(id, BindingId::PauseServer, &format!("resume {id}"))]
-            }
+            Disturbance::Paused(id) => vec![resume(id)],
             _ => Vec::from_iter(heal(view)),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
@@ -204,19 +244,32 @@ pub(super) fn zoom(view: &View<'_>) -> Option<Offer> {
 
 /// The offers for the heading of an RPC, most important first. A narrow footer has neither key.
 pub(super) fn during_rpc(view: &View<'_>) -> Vec<Offer> {
-    let mut offers = Vec::new();
-    if let Some(server) = unrepaired_server(view).filter(|_| view.top_pane().is_none()) {
-        offers.push(Offer::on(server, BindingId::FollowServer, &format!("follow {server}")));
-    }
-    if view.cluster.flight_count() > 0 && view.keymap.binding(BindingId::Deliver).is_allowed(view) {
-        offers.push(Offer::new(BindingId::Deliver, "deliver"));
-    }
-    offers
+    let follow = if view.top_pane().is_none() { follow(view) } else { None };
+    follow.into_iter().chain(deliver(view)).collect()
+}
+
+/// The offer to deliver a message to the selected server or, if none is on its way there, to another.
+fn deliver(view: &View<'_>) -> Option<Offer> {
+    let has_message = |node: &NodeView<'_>| {
+        let mut flights = view.cluster.messages_in_flight().take(FLIGHTS_SEARCHED_MAX);
+        node.is_running() && flights.any(|flight| flight.envelope.to == node.id())
+    };
+    let others = view.cluster.nodes().filter(|node| has_digit(node.id()));
+    let receiver = std::iter::once(view.selected()).chain(others).find(has_message)?;
+    let is_allowed = view.keymap.binding(BindingId::Deliver).is_allowed(view);
+    is_allowed.then(|| Offer::on(receiver.id(), BindingId::Deliver, "deliver"))
 }
 
 fn restart(view: &View<'_>) -> Option<Offer> {
-    let down = view.cluster.nodes().find(|node| !node.is_up())?;
-    Some(restart_server(down.id()))
+    let can_return = |node: &NodeView<'_>| {
+        !node.is_up() && node.damage().is_none() && !view.facts.is_removed(node.id())
+    };
+    let down = view.cluster.nodes().find(can_return)?.id();
+    has_digit(down).then(|| restart_server(down))
+}
+
+fn resume(server: NodeId) -> Offer {
+    Offer::on(server, BindingId::PauseServer, &format!("resume {server}"))
 }
 
 fn restart_server(server: NodeId) -> Offer {
@@ -280,7 +333,7 @@ fn steps_to_repair(view: &View<'_>, divergence: Divergence<'_>) -> Vec<Offer> {
         return Vec::from_iter(write_unless_committing(view, leader));
     }
     if !absent.is_up() {
-        return vec![restart_server(absent.id())];
+        return Vec::from_iter(absent.damage().is_none().then(|| restart_server(absent.id())));
     }
     let has_write = leader.log().iter_from(first).any(|entry| entry.payload != Payload::Noop);
     if !has_write && absent.role() == Some(Role::Leader) {

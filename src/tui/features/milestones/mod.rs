@@ -4,9 +4,11 @@ pub(crate) mod keys;
 
 use crate::session::Simulation;
 use crate::session::milestones::NoMilestone;
+use crate::tui::cluster_panes::now::offers;
 use crate::tui::features::alarm;
 use crate::tui::state::{App, Pane};
-use crate::tui::view_model::KeyResult;
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::{KeyResult, View};
 
 pub(crate) fn go_to_next(app: &mut App) -> KeyResult {
     // Work that waits for an alarm or a note to be read comes first.
@@ -34,10 +36,8 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
     app.simulation.stop();
     let start = app.simulation.view().now();
     movement(&mut app.simulation).map_err(|error| match error {
-        NoMilestone::AtRest | NoMilestone::NoneWithin(_) => {
-            let split =
-                if app.simulation.view().node_count() > 1 { ", p splits the network" } else { "" };
-            format!("{error} c writes, x crashes a server{split}.")
+        NoMilestone::AtRest | NoMilestone::NoneWithin(_) | NoMilestone::OnlyTermsRise(..) => {
+            format!("{error} {}.", advice(&app.view()).join(", "))
         }
         _ => error.to_string(),
     })?;
@@ -50,6 +50,25 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
         ));
     }
     Ok(())
+}
+
+/// What the user can do once waiting brings nothing: end the faults if there are any, and otherwise cause one.
+fn advice(view: &View<'_>) -> Vec<String> {
+    let mut advice: Vec<_> = offers::remedies(view).iter().map(|it| it.as_clause(view)).collect();
+    let has_faults = !advice.is_empty();
+    let has_leader = view.facts.leader.is_some_and(|it| view.facts.reach.has_majority(it.id()));
+    let others = [
+        (has_leader, BindingId::Write, "writes"),
+        (!has_faults && !has_leader, BindingId::Elect, "starts an election"),
+        (!has_faults, BindingId::Crash, "crashes a server"),
+        (!has_faults && view.cluster.node_count() > 1, BindingId::Split, "splits the network"),
+    ];
+    for (is_useful, id, effect) in others {
+        if is_useful && view.keymap.binding(id).is_available(view) {
+            advice.push(format!("{} {effect}", view.keymap.key_name(id)));
+        }
+    }
+    if advice.is_empty() { vec!["R starts over".to_owned()] } else { advice }
 }
 
 /// Makes the next frame about the milestone, instead of a step or a selected message.
