@@ -20,7 +20,8 @@ pub(crate) enum Disturbance {
     PartialCut,
     /// A timer may run out before the next heartbeat has been sent and answered.
     ShortTimeout,
-    /// The cluster does not run [standard Raft](Facts::is_standard_raft), and no other summary is certain.
+    /// No other summary is certain: the cluster does not run [standard Raft](Facts::is_standard_raft), or a leader is
+    /// handing over.
     Irregular,
 }
 

@@ -9,6 +9,7 @@ use crate::raft::node::Event;
 use crate::session::Simulation;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::sim::explain::wording::names::Naming;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
@@ -109,6 +110,10 @@ impl<'a> View<'a> {
     /// The sentences about the deletions that are the latest news: what the newest one removed, why, and then the others.
     /// Servers that deleted the same entries share a sentence.
     pub(crate) fn deletion_sentences(&self) -> Vec<String> {
+        self.deletion_sentences_by(Naming::Commands)
+    }
+
+    pub(crate) fn deletion_sentences_by(&self, naming: Naming) -> Vec<String> {
         let mut deletions: Vec<_> =
             self.deletions().filter(|it| is_latest_news(self.simulation, it)).collect();
         // A cluster without a working leader is the more important news.
@@ -127,8 +132,8 @@ impl<'a> View<'a> {
                 self.cluster.node(*id).and_then(|node| self.lost_snapshot(node)).is_some()
             };
             let is_first = sentences.is_empty();
-            sentences
-                .extend(newest.report(servers, servers.iter().filter(has_lost_snapshot).collect()));
+            let without_snapshot = servers.iter().filter(has_lost_snapshot).collect();
+            sentences.extend(newest.report(servers, without_snapshot, naming));
             if is_first {
                 sentences.extend(newest.reasons().iter().map(|reason| sentence(reason)));
             }

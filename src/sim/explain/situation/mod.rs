@@ -131,31 +131,27 @@ pub(crate) enum Phase {
 }
 
 impl<'a> Facts<'a> {
-    /// Returns the current situation, or `None` if no summary is certain to be true. `split_vote` is a term that no server
-    /// can win.
-    pub(crate) fn situation(
-        &self,
-        topics: &Topics,
-        split_vote: Option<Term>,
-    ) -> Option<Situation<'a>> {
-        let disturbed = |disturbance| Situation::Disturbed {
-            disturbance,
-            reached: self.leader.map(|leader| self.reached(leader)),
-        };
+    /// Returns the current situation. `split_vote` is a term that no server can win.
+    pub(crate) fn situation(&self, topics: &Topics, split_vote: Option<Term>) -> Situation<'a> {
         if let Some(disturbance) = self.disturbance() {
-            return Some(disturbed(disturbance));
+            return self.disturbed(disturbance);
         }
         let undisturbed = || self.undisturbed_situation(topics, split_vote);
-        if self.is_standard_raft() {
-            return undisturbed();
-        }
-        let situation = if self.has_standard_quorum() { undisturbed() } else { None };
-        let situation = if self.has_intact_disks() {
-            situation.map(Situation::without_timers)
+        let situation = if !self.has_standard_quorum() {
+            None
+        } else if self.is_standard_raft() {
+            undisturbed()
+        } else if self.has_intact_disks() {
+            undisturbed().map(Situation::without_timers)
         } else {
-            situation.and_then(Situation::without_intact_disks)
+            undisturbed().and_then(Situation::without_intact_disks)
         };
-        situation.or_else(|| Some(disturbed(Disturbance::Irregular)))
+        situation.unwrap_or_else(|| self.disturbed(Disturbance::Irregular))
+    }
+
+    pub(crate) fn disturbed(&self, disturbance: Disturbance) -> Situation<'a> {
+        let reached = self.leader.map(|leader| self.reached(leader));
+        Situation::Disturbed { disturbance, reached }
     }
 
     fn undisturbed_situation(

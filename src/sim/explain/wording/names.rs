@@ -11,9 +11,20 @@ use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with};
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::{Setup, event};
+use std::collections::BTreeMap;
 
 /// The most entries that are searched for commands to name.
 const ENTRIES_SEARCHED_MAX: usize = 64;
+/// The most characters of a key or a value in a short name.
+const BRIEF_CHARS_MAX: usize = 16;
+
+/// How a sentence refers to entries.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Naming {
+    Commands,
+    /// For a sentence that would otherwise not fit.
+    Indexes,
+}
 
 /// Truncates `text` to `len` bytes. If that would split a number such as `120`, `1.5` or `4-11`, drops the whole
 /// number, so that `120` is never shown as `12`. A run of digits that is too long for a number is cut like a word.
@@ -59,7 +70,7 @@ pub(crate) fn payload(payload: Payload<'_>) -> String {
 
 fn describe_payload(
     payload: Payload<'_>,
-    describe_command: fn(Command<'_>) -> String,
+    describe_command: impl Fn(Command<'_>) -> String,
 ) -> Result<String, DecodeError> {
     let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
     if let Some(Members { voters, learners }) = members_of(bytes) {
@@ -71,9 +82,23 @@ fn describe_payload(
 
 /// An entry's payload in short form: `x=7`, `del x`, `no-op`.
 pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
-    const BRIEF_CHARS_MAX: usize = 16;
-    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
+    clipped_payload(payload, BRIEF_CHARS_MAX)
+}
+
+fn clipped_payload(payload: Payload<'_>, chars_max: usize) -> String {
+    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, chars_max)))
         .unwrap_or_else(|_| "?".to_owned())
+}
+
+/// Whether the different keys and values of these entries still look different if they are clipped to `chars_max`.
+fn stay_distinct(entries: &[Entry<'_>], chars_max: usize) -> bool {
+    let commands = entries.iter().filter_map(|it| decode_command(it.payload.as_bytes()).ok());
+    let mut texts = commands.flat_map(|command| match command {
+        Command::Set { key, value } => [key, value],
+        _ => [command.key(); 2],
+    });
+    let mut originals = BTreeMap::new();
+    texts.all(|text| *originals.entry(clipped(text, chars_max)).or_insert(text) == text)
 }
 
 /// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
@@ -104,7 +129,8 @@ pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> S
     format!("{from}'s {} to {to}", kind.name())
 }
 
-/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any.
+/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any,
+/// or if different ones would look alike.
 pub(crate) fn name_commands(
     setup: &Setup,
     log: &RaftLog,
@@ -121,9 +147,11 @@ pub(crate) fn name_commands(
         named.retain(|entry| entry.payload != Payload::Noop);
         named.truncate(names_max);
     }
+    let chars_max =
+        [BRIEF_CHARS_MAX, TEXT_CHARS_MAX].into_iter().find(|it| stay_distinct(&named, *it))?;
     let name = |entry: &Entry<'_>| match entry.payload {
         Payload::Noop => "a no-op".to_owned(),
-        payload @ Payload::Command(_) => as_noun(payload_in_brief(payload)),
+        payload @ Payload::Command(_) => as_noun(clipped_payload(payload, chars_max)),
     };
     let mut names: Vec<_> = named.iter().map(name).collect();
     let unnamed_count = log.last_index().above(first.prev()) - names.len() as u64;

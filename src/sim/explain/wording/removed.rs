@@ -2,7 +2,7 @@
 //! back, and the events for a crash or a snapshot list none.
 
 use super::Circumstances;
-use super::names::name_commands;
+use super::names::{Naming, name_commands};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::event::words::{Wording, entries};
@@ -96,9 +96,14 @@ impl<'a> Deletion<'a> {
     }
 
     /// Says that `servers` removed these entries, and that some of them lost their snapshots too.
-    pub(crate) fn report(&self, servers: NodeSet, without_snapshot: NodeSet) -> Vec<String> {
-        let mut sentences =
-            vec![format!("{} {} {}.", joined(servers), self.verb(), self.described())];
+    pub(crate) fn report(
+        &self,
+        servers: NodeSet,
+        without_snapshot: NodeSet,
+        naming: Naming,
+    ) -> Vec<String> {
+        let name = if naming == Naming::Commands { self.described() } else { self.range() };
+        let mut sentences = vec![format!("{} {} {name}.", joined(servers), self.verb())];
         if !without_snapshot.is_empty() {
             sentences.push(format!(
                 "{} also lost a snapshot of all earlier entries.",

@@ -9,7 +9,9 @@ pub(crate) mod offers;
 pub(super) mod rpc;
 mod sentences;
 
+use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::situation::Situation;
+use crate::sim::explain::wording::names::Naming;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{Pane, SERVERS_MAX};
@@ -48,18 +50,20 @@ pub(crate) fn height(width: u16) -> u16 {
     EXTRA_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
 }
 
-fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
+fn situation<'a>(view: &View<'a>) -> Situation<'a> {
     view.facts.situation(view.topics(), view.split_vote())
 }
 
 /// The sentences about a failed election or conflicting logs, for the presenter view, which has no Now pane.
 pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
     match situation(view) {
-        Some(
-            situation @ (Situation::SplitVote { .. }
-            | Situation::Defeat { .. }
-            | Situation::Diverged(_)),
-        ) if is_wanted(view) => sentences::of(view, situation),
+        situation @ (Situation::SplitVote { .. }
+        | Situation::Defeat { .. }
+        | Situation::Diverged(_))
+            if is_wanted(view) =>
+        {
+            sentences::of(view, situation, Naming::Commands)
+        }
         _ => Vec::new(),
     }
 }
@@ -69,7 +73,7 @@ pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'stat
     if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos.is_some() {
         return None;
     }
-    let situation = situation(view)?;
+    let situation = situation(view);
     let is_split = matches!(situation, Situation::MinorityLeader { .. } | Situation::Diverged(_));
     if !is_split && offers::unrepaired_server(view).is_none() {
         return None;
@@ -86,27 +90,43 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let theme = view.theme;
     let situation = situation(view);
-    let sentences = all_sentences(view, situation, area);
-    for (row, line) in (0..).zip(lines(&sentences[..fitting_count(&sentences, area)], area)) {
+    for (row, line) in (0..).zip(lines(&fitting_sentences(view, situation, area), area)) {
         Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
     }
     let mut pen = Pen::on(buffer, area, area.height - 1, theme);
     if let Some(report) = chaos_report(view) {
         pen.skip(1).text("Chaos", theme.badge()).text(&format!(" {report}."), theme.loud());
     }
-    let Some(situation) = situation else { return };
     for (offer, span) in placed_offers(view, situation, area.width) {
         pen.go_to(span.start).text(&offer.keycap(view), theme.key());
         pen.skip(1).text(&offer.label, theme.text());
     }
 }
 
+/// The sentences that fit. If not even the first does, it names entries by their indexes, or else only says who leads.
+fn fitting_sentences<'a>(view: &View<'a>, situation: Situation<'a>, area: Rect) -> Vec<String> {
+    let fitting = |mut sentences: Vec<String>| {
+        sentences.truncate(fitting_count(&sentences, area));
+        (!sentences.is_empty()).then_some(sentences)
+    };
+    let plain = || view.facts.disturbed(Disturbance::Irregular);
+    fitting(all_sentences(view, situation, Naming::Commands, area))
+        .or_else(|| fitting(all_sentences(view, situation, Naming::Indexes, area)))
+        .or_else(|| fitting(sentences::of(view, plain(), Naming::Indexes)))
+        .unwrap_or_default()
+}
+
 /// Chooses the sentences to show. A deletion of log entries fills the pane for its first seconds, and while nothing
 /// else is happening. Otherwise its first sentence precedes those about the situation, if there is room for both.
-fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Rect) -> Vec<String> {
-    let mut deletion = view.deletion_sentences();
-    let current = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
-    let is_idle = matches!(situation, None | Some(Situation::Led { .. } | Situation::Repaired(_)));
+fn all_sentences<'a>(
+    view: &View<'a>,
+    situation: Situation<'a>,
+    naming: Naming,
+    area: Rect,
+) -> Vec<String> {
+    let mut deletion = view.deletion_sentences_by(naming);
+    let current = sentences::of(view, situation, naming);
+    let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_));
     if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
         return deletion;
     }
@@ -158,9 +178,8 @@ fn placed_offers<'a>(
 /// The offers in the heading: the zoom if the line of offers does not have it, and the keys for an RPC.
 fn heading_offers(view: &View<'_>, width: u16) -> Vec<Offer> {
     let zoom = offers::zoom(view).filter(|_| {
-        let situation = situation(view).filter(|_| view.stepped_rpc().is_none());
-        let placed = situation.map(|it| placed_offers(view, it, width)).unwrap_or_default();
-        !placed.iter().any(|(it, _)| it.is_zoom())
+        view.stepped_rpc().is_some()
+            || !placed_offers(view, situation(view), width).iter().any(|(it, _)| it.is_zoom())
     });
     let mut offers = Vec::from_iter(zoom);
     if let Some(report) = view.stepped_rpc() {
@@ -212,7 +231,7 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> O
         return None;
     }
     let column = position.x.checked_sub(area.x)?;
-    let placed = placed_offers(view, situation(view)?, area.width);
+    let placed = placed_offers(view, situation(view), area.width);
     let (offer, _) = placed.into_iter().find(|(_, span)| span.contains(&column))?;
     Some(offer.keys_for_click(view))
 }

@@ -10,6 +10,7 @@ use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
+use crate::sim::explain::wording::names::Naming;
 use crate::sim::explain::wording::removed::describe_suffix;
 use crate::tui::view_model::View;
 use crate::tui::view_model::words::{
@@ -18,8 +19,8 @@ use crate::tui::view_model::words::{
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
-pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
-    let mut sentences = describe_situation(view, situation);
+pub(super) fn of(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
+    let mut sentences = describe_situation(view, situation, naming);
     let leaders = view.facts.servers_where(|node| node.role() == Some(Role::Leader));
     let is_named = |id: NodeId| {
         let name = id.to_string();
@@ -40,7 +41,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     sentences
 }
 
-fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
+fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
     match situation {
         Situation::Disturbed { disturbance, reached } => {
             let stall = if view.facts.is_standard_raft() { view.facts.stall() } else { None };
@@ -58,7 +59,10 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
             } else {
                 format!("The leader, {leader}, has a different log.")
             };
-            describe_conflict(view, follower, entry.index).into_iter().chain([repair]).collect()
+            describe_conflict(view, follower, entry.index, naming)
+                .into_iter()
+                .chain([repair])
+                .collect()
         }
         Situation::CatchingUp(followers) => {
             let verb = if followers.len() == 1 { "is" } else { "are" };
@@ -75,12 +79,7 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
             one_or_two_sentences(needs_timeout, split, NEEDS_TIMEOUT)
         }
         Situation::Defeat { candidates, term, absent, needs_timeout } => {
-            let candidates = joined(candidates);
-            let defeat = if absent.is_empty() {
-                format!("{candidates} cannot get enough votes to win term {term}.")
-            } else {
-                format!("As things stand, {candidates} cannot win term {term}.")
-            };
+            let defeat = describe_defeat(candidates, term, absent);
             one_or_two_sentences(needs_timeout, defeat, NEEDS_TIMEOUT)
         }
         Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
@@ -94,14 +93,15 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
             "It steps down as soon as it hears of that term.",
         ),
         Situation::Write { reached, entry } => {
-            let write =
-                entry.map_or("each write".to_owned(), |it| as_noun(payload_in_brief(it.payload)));
+            let write = entry.map_or("each write".to_owned(), |it| name_write(it, naming));
             vec![
                 format!("{} copies {write} to the others.", reached.server()),
                 commit_rule(reached),
             ]
         }
-        Situation::Copied { reached, entry, holders } => describe_copied(reached, entry, holders),
+        Situation::Copied { reached, entry, holders } => {
+            describe_copied(reached, &name_write(entry, naming), holders)
+        }
         Situation::MinorityLeader { reached, successor, .. } => {
             describe_minority_leader(view, reached, successor)
         }
@@ -118,8 +118,24 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>) -> Vec<String> 
         Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
         Situation::Diverged(divergence) => describe_divergence(divergence),
         Situation::Led { leader, reached, news, has_timers } => {
-            describe_led(view, leader, reached, news, has_timers)
+            describe_led(view, leader, reached, news, has_timers, naming)
         }
+    }
+}
+
+fn name_write(entry: Entry<'_>, naming: Naming) -> String {
+    match naming {
+        Naming::Commands => as_noun(payload_in_brief(entry.payload)),
+        Naming::Indexes => format!("#{}", entry.index),
+    }
+}
+
+fn describe_defeat(candidates: NodeSet, term: Term, absent: NodeSet) -> String {
+    let candidates = joined(candidates);
+    if absent.is_empty() {
+        format!("{candidates} cannot get enough votes to win term {term}.")
+    } else {
+        format!("As things stand, {candidates} cannot win term {term}.")
     }
 }
 
@@ -170,12 +186,13 @@ fn describe_led(
     reached: Tally,
     news: LeaderNews<'_>,
     has_timers: bool,
+    naming: Naming,
 ) -> Vec<String> {
     let (id, term) = (leader.id(), leader.hard_state().term);
     let mut sentences = vec![match news {
         LeaderNews::Won(votes) => format!("{id} won with a majority, {votes} votes."),
         LeaderNews::Committed { entry, is_known_to_some } => {
-            return describe_commit(view, id, entry, is_known_to_some);
+            return describe_commit(view, id, entry, is_known_to_some, naming);
         }
         LeaderNews::Agreed => format!("{id} leads term {term}, and all servers agree."),
         LeaderNews::Idle => format!("{id} leads term {term}."),
@@ -194,11 +211,14 @@ fn describe_commit(
     leader: NodeId,
     entry: Entry<'_>,
     is_known_to_some: bool,
+    naming: Naming,
 ) -> Vec<String> {
     let name = match entry.payload {
         Payload::Noop => "its no-op".to_owned(),
-        _ if view.cluster.setup().has_placeholder_command(entry) => format!("#{}", entry.index),
-        payload @ Payload::Command(_) => as_noun(payload_in_brief(payload)),
+        _ if view.cluster.setup().has_placeholder_command(entry) => {
+            name_write(entry, Naming::Indexes)
+        }
+        Payload::Command(_) => name_write(entry, naming),
     };
     let followers = if is_known_to_some {
         "Not all followers know yet."
@@ -232,15 +252,22 @@ fn one_or_two_sentences(includes_second: bool, first: String, second: &str) -> V
 }
 
 /// The sentence about a follower's entries from `first` on, which conflict with the committed ones.
-fn describe_conflict(view: &View<'_>, follower: NodeId, first: Index) -> Option<String> {
+fn describe_conflict(
+    view: &View<'_>,
+    follower: NodeId,
+    first: Index,
+    naming: Naming,
+) -> Option<String> {
     let log = view.cluster.node(follower)?.log();
-    let entries = describe_suffix(view.simulation, log, first);
+    let entries = match naming {
+        Naming::Commands => describe_suffix(view.simulation, log, first),
+        Naming::Indexes => entries(first, log.last_index()),
+    };
     let verb = if first == log.last_index() { "was" } else { "were" };
     Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
 }
 
-fn describe_copied(reached: Tally, entry: Entry<'_>, holders: NodeSet) -> Vec<String> {
-    let write = as_noun(payload_in_brief(entry.payload));
+fn describe_copied(reached: Tally, write: &str, holders: NodeSet) -> Vec<String> {
     let others = count(holders.len() as u64 - 1, "other server", "other servers");
     vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
 }
@@ -324,7 +351,12 @@ fn describe_disturbed(
             let candidates = view.cluster.nodes().filter(|it| it.role() == Some(Role::Candidate));
             let candidacies = candidates
                 .map(|it| format!("{} is a candidate in term {}.", it.id(), it.hard_state().term));
-            return leader.into_iter().chain(candidacies).collect();
+            let transfers = view.cluster.nodes().filter_map(|it| {
+                let to = it.raft()?.transferring()?.to;
+                Some(format!("{} is handing its leadership to {to}.", it.id()))
+            });
+            let leader = leader.or(reached.map(|it| format!("{} is paused.", it.server())));
+            return transfers.chain(leader).chain(candidacies).collect();
         }
         Disturbance::SlowRoundTrip(round_trip) => sentence(&round_trip.to_string()),
         Disturbance::Paused(id) => format!("{id} is paused."),
