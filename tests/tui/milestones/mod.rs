@@ -1,6 +1,8 @@
 //! `n` and `N` go from milestone to milestone, and a replay stops where they do.
 
 mod agreement;
+mod conclusions;
+mod dead_ends;
 mod keys;
 mod order;
 mod projector;
@@ -23,7 +25,7 @@ const BEFORE_REPAIR: &str = "elect s1; tick 6; split 12|345; submit s1 exam=mond
     submit s4 exam=friday; tick 4; elect s3; tick 4; heal";
 
 /// The caption of the current milestone, in one line.
-fn caption(window: &mut TestWindow) -> String {
+pub(super) fn caption(window: &mut TestWindow) -> String {
     window.app.ui.status = None;
     window.layout();
     let text = screen_reader_text(&window.app.view());
@@ -82,14 +84,18 @@ fn bold_sentence(window: &mut TestWindow) -> Option<String> {
 }
 
 /// A window with three to nine servers, and with some of these settings.
-fn random_window(seed: u64, settings: &[&str], rng: &mut SeededRng) -> TestWindow {
+pub(super) fn random_window(seed: u64, settings: &[&str], rng: &mut SeededRng) -> TestWindow {
     let mut header = vec![format!("cluster {}; seed {seed}", 3 + seed % 7)];
     header.extend(settings.iter().filter(|_| rng.percent(35)).map(|it| format!("set {it}")));
     TestWindow::at(Simulation::new(parse_play(&header.join("\n")).expect("it is a header").setup))
 }
 
 /// Runs one of these statements, for a random server and the newest message, and returns it.
-fn act_at_random(window: &mut TestWindow, actions: &[&str], rng: &mut SeededRng) -> String {
+pub(super) fn act_at_random(
+    window: &mut TestWindow,
+    actions: &[&str],
+    rng: &mut SeededRng,
+) -> String {
     let message = window.view().messages_in_flight().last().map_or(1, |it| it.number.0);
     let mut action = (*pick(rng, actions)).replace("MESSAGE", &format!("m{message}"));
     for name in ["SERVER", "OTHER"] {

@@ -1,6 +1,7 @@
 //! The Why pane, and the answers to questions about a run.
 
 mod answers;
+mod clocks;
 mod counts;
 mod emphasis;
 mod false_sentences;

@@ -346,8 +346,12 @@ const ONE_WAY_SENTENCES: &[(&str, Judge)] = &[
     ("New messages to sN are held", |m, n| m.others(n[0]).all(|from| m.holds(from, n[0]))),
 ];
 
-/// The sentences that appear only if the cluster does not run standard Raft.
+/// The sentences that appear only if the cluster does not run standard Raft, or a leader hands over.
 const IRREGULAR_SENTENCES: &[(&str, Judge)] = &[
+    ("sN is handing its leadership to sN", |m, n| {
+        let [id, to] = n[n.len() - 2..] else { return false };
+        m.leaders().any(|s| s.id == id && s.transfer == Some(to))
+    }),
     ("sN acts as leader", |m, n| m.truth.leader().is_some_and(|s| n.ends_with(&[s.id]))),
     ("sN is a candidate in term N", |m, n| {
         let [id, term] = n[n.len() - 2..] else { return false };
@@ -656,11 +660,11 @@ impl Moment<'_> {
         let keys = line.split(']').filter_map(|cap| cap.rsplit(['[', ' ']).next());
         let ranks = keys.filter_map(|key| OFFER_ORDER.iter().position(|it| *it == key));
         demand!(ranks.is_sorted(), "the offers are out of order, in `{line}`");
-        if line.contains("start") && line.contains("election") {
+        if let Some((keys, _)) = line.split_once("start election") {
             let has_begun =
                 |s: &Server| s.role == Role::Candidate && s.term() > self.s(s.id).term();
             // Without a digit, the offer is for the selected server, which is s1.
-            let elect = format!("elect s{}; tick 8", numbers(line).first().unwrap_or(&1));
+            let elect = format!("elect s{}; tick 8", numbers(keys).first().unwrap_or(&1));
             let starts = self.eventually_holds(&elect, |spec| {
                 spec.servers.values().filter(|s| s.up).any(has_begun)
             });
@@ -799,6 +803,7 @@ pub fn check(
     let lines = now_lines(&frame);
     let Some((keys, lines)) = lines.split_last() else { return Ok(()) };
     let shown = lines.join(" ");
+    demand!(!shown.trim().is_empty(), "Now is blank");
     let (deletion, situation) = deletions::split_off_past(&shown);
     if let Some(verdict) = deletions::check_past(deletion, simulation, truth) {
         coverage.judged(deletions::DELETED);

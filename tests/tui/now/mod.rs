@@ -1,5 +1,7 @@
 //! Now: where it stands, and where its keys lead. Its sentences are judged in `spec::claims::now`.
 
+mod never_blank;
+
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::{after, pipelined_after};
