@@ -69,10 +69,10 @@ fn a_finding_is_reported_and_saved_as_a_short_play() {
     let frame = shell(&folder, &format!("{} --print", line("look:").trim()));
     assert_eq!(frame.code, 0, "{}", frame.err);
 
-    // The printed command reproduces the finding, and does not overwrite the saved play.
+    // The printed command reproduces the finding, and saves the same play.
     let second = shell(&folder, line("again:").trim());
     assert_eq!(second.code, 1);
-    assert!(second.out.contains("already exists"), "{}", second.out);
+    assert!(second.out.contains("saved: ") && !second.err.contains(".bak"), "{}", second.out);
     let found = |out: &str| out.lines().next().map(str::to_owned);
     assert_eq!(found(&second.out), found(&ran.out));
 }

@@ -159,3 +159,37 @@ fn a_replaced_file_keeps_its_owner_and_group_and_its_folder_is_synced() {
     assert_eq!(crate::support::shell::run_in(&folder, command.envs(library.variables())).err, "FD");
     assert_eq!(owner(), before);
 }
+
+#[test]
+fn a_finding_of_fuzz_is_saved_although_its_file_exists() {
+    let folder = Folder::with(&[]);
+    let command = "granary-tui fuzz --break majority --seeds 0..1";
+    shell(&folder, command);
+    let entry = fs::read_dir(folder.path("")).expect("the folder exists").flatten().next();
+    let name = entry.expect("there is a finding").file_name().into_string().expect("it is text");
+    let finding = contents(&folder, &name);
+    fs::write(folder.path(&name), "# My notes.\n").expect("it can be written");
+    let ran = shell(&folder, command);
+    assert!(ran.code == 1 && ran.err.contains(&format!("{name}.bak")), "{}", ran.err);
+    assert_eq!(contents(&folder, &name), finding);
+    assert_eq!(contents(&folder, &format!("{name}.bak")), "# My notes.\n");
+}
+
+#[test]
+fn a_play_that_fails_does_not_replace_its_earlier_export() {
+    let play = "cluster 3\nelect s1\nsettle\nnote \"One.\"\nexpect leader s2\nnote \"Later.\"\n";
+    for option in ["--svg", "--cast", "--slides"] {
+        let without_rule = play.replace("elect s1", "break one-vote-per-term\nelect s1");
+        let folder =
+            Folder::with(&[("a.play", play.as_bytes()), ("b.play", without_rule.as_bytes())]);
+        shell(&folder, &format!("granary-tui figure-7 {option} out"));
+        let before = contents(&folder, "out");
+        let ran = shell(&folder, &format!("granary-tui a.play {option} out"));
+        assert!(ran.code == 1 && ran.err.contains("a.play:5:"), "{option}: {}", ran.err);
+        assert_eq!(contents(&folder, "out"), before);
+        // With a rule off, the failure is what the play is about.
+        assert_eq!(shell(&folder, &format!("granary-tui b.play {option} out")).code, 0);
+        let shown = contents(&folder, "out");
+        assert!(shown.contains("expect") && !shown.contains("Later."), "{option}");
+    }
+}

@@ -3,6 +3,7 @@
 use super::frame::frame;
 use crate::raft::ids::Tick;
 use crate::raft::text::checksum;
+use crate::session::StatementOutcome;
 use crate::sim::history::Moment;
 use crate::tui::state::{App, Medium};
 use crate::tui::toolkit::print::write_changes;
@@ -48,14 +49,19 @@ fn cropped(frame: &Buffer) -> Buffer {
 }
 
 /// Renders the open play from here to its end, one frame per statement. If that is too many, keeps only every second frame,
-/// then every fourth, and so on.
+/// then every fourth, and so on. If a statement fails, the last frame says why.
 pub fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
     // Each picture is paired with its frame number, which decides whether it is dropped when there are too many.
     let mut pictures = vec![(0, picture(app, size))];
     let mut next_number = 1;
     let mut stride = 1;
-    while app.simulation.queue_next_statement() {
-        app.simulation.run_until_idle();
+    let mut has_failed = false;
+    while !has_failed && app.simulation.queue_next_statement() {
+        if let Some(failure @ StatementOutcome::Failed { .. }) = app.simulation.run_until_idle() {
+            // The play's later texts would describe what has not happened.
+            app.report(failure);
+            has_failed = true;
+        }
         let next = picture(app, size);
         if pictures.last().is_some_and(|(_, last)| last.frame == next.frame) {
             continue;
@@ -123,7 +129,7 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     let here = history.here();
     let mut points = vec![CapturePoint::Moment(Moment { steps: 0, ..here })];
     for action in history.tree().path(here.branch, 0, here.steps) {
-        let inner_ticks = action.from.tick.0 + 1..action.to.tick.0;
+        let inner_ticks = action.from.tick.0 + 1..action.to.tick.min(history.view().now()).0;
         points.extend(inner_ticks.map(|tick| CapturePoint::Tick(Tick(tick))));
         points.push(CapturePoint::Moment(Moment { steps: action.end.min(here.steps), ..here }));
     }

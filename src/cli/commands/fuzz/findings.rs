@@ -5,12 +5,11 @@
 use super::args::{FuzzArgs, OUT_DEFAULT};
 use super::records::FindingLine;
 use crate::cli::json::Record;
-use crate::cli::output::Output;
+use crate::cli::output::{Output, print_error};
 use granary::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
 use granary::play::print::{condition_text, play_text};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
 use granary::tui::terminal::files;
-use granary::tui::update::ExportError;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -109,12 +108,9 @@ impl<'a> Findings<'a> {
         let path = self.args.out.join(format!("fuzz-{seed}-{alarm}.play"));
         let statement_count = play.statements.len();
         let action_count = outcome.ending.done.len();
-        let may_overwrite = false;
-        match files::write(&path, &play_text(&play), may_overwrite) {
-            Ok(()) => Ok(SavedPlay { path, statement_count, action_count }),
-            Err(ExportError::Exists) => Err(format!("{} already exists", path.display())),
-            Err(ExportError::Failed(error)) => Err(format!("{}: {error}", path.display())),
-        }
+        files::write_output(&path, &play_text(&play), print_error)
+            .map_err(|error| format!("{}: {error}", path.display()))?;
+        Ok(SavedPlay { path, statement_count, action_count })
     }
 
     /// The command that reruns this seed, with the same output folder.
