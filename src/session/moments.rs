@@ -92,10 +92,12 @@ impl Simulation {
         Ok(())
     }
 
-    /// The last moment that going forward would replay, or the current one if there is none.
+    /// The end of what lies ahead, including actions that were undone. Where an undone experiment and the rest of the
+    /// open play both lie ahead, the play counts.
     pub(crate) fn end_of_path_ahead(&self) -> Moment {
         let here = self.history.here();
-        let end = if self.replays_known_path() { self.history.end_of(here.branch) } else { here };
+        let is_back_in_play = !self.replays_known_path() && self.has_own_play_ahead();
+        let end = if is_back_in_play { here } else { self.history.end_of(here.branch) };
         // After an undo in a replay, the current branch is the undone experiment, but `n` goes on in the saved run.
         let saved_end = self
             .story

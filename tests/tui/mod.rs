@@ -29,6 +29,7 @@ mod plays;
 mod presenter;
 mod prompt;
 mod readme;
+mod reopening;
 mod role_play;
 mod rpc;
 mod rulebook;

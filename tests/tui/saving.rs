@@ -1,9 +1,12 @@
 //! Saving a run: its formats, the suggested name, and the save list.
 
+use crate::support::cli::Folder;
+use crate::support::shell::shell;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Tick;
 use granary::play::parse_play;
+use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{At, Simulation};
@@ -184,7 +187,7 @@ fn saving_in_a_replay_keeps_the_rest_and_the_new_note() {
     let original = save_demo(&mut after(3, DEMO));
     let mut window = reopen(&original, None);
     let text = save_demo(window.keys("n n n").line("note \"Who has won?\""));
-    window.sees("demo.play --at 'tick 2'");
+    window.sees("demo.play --at 'line ");
     assert_eq!(window.view().now(), Tick(2));
     let ending = |text: &str| text[text.find("tea mint").expect("it has the write")..].to_owned();
     assert_eq!(ending(&text), ending(&original));
@@ -267,4 +270,53 @@ fn saving_warns_if_the_rest_of_a_play_cannot_be_run() {
         window.app.saved("demo.play", Err(ExportError::Exists));
         window.sees("lacks the rest");
     }
+}
+
+#[test]
+fn slides_keep_what_lies_ahead_after_an_undo_and_in_an_open_play() {
+    let mut continued = TestWindow::playing("cluster 3; elect s2; tick 9");
+    continued.keys(". .").line("submit tea=mint; tick 9; crash s2; tick 4").keys("' 0 Enter");
+    let mut undone = after(3, DEMO);
+    undone.keys("u u");
+    for mut window in [continued, undone] {
+        let (_, html) = saved(window.keys("W demo.html")).expect("it is written");
+        assert!(html.contains("s2 crashes"));
+    }
+}
+
+#[test]
+fn a_recording_ends_at_the_moment_on_screen() {
+    let recording =
+        |line| saved(after(3, line).keys("' 7 Enter W a.cast")).expect("it is written").1;
+    assert_eq!(recording("tick 60").lines().count(), recording("tick 7").lines().count());
+}
+
+#[test]
+fn quitting_names_a_file_only_if_that_opens_the_moment() {
+    let files = |window: &TestWindow| -> Vec<_> {
+        window.app.clone().into_runs().map(|(_, file)| file.is_some()).collect()
+    };
+    let mut window = after(3, DEMO);
+    save_demo(&mut window);
+    assert_eq!(files(&window), [true]);
+    save_demo(window.line("open figure-7").keys("n"));
+    assert_eq!(files(&window), [false, true]);
+    saved(window.keys("n W demo.play"));
+    window.app.saved("demo.play", Err(ExportError::Failed("the disk is full".to_owned())));
+    assert_eq!(files(&window), [false, false]);
+}
+
+#[test]
+fn the_slides_of_a_session_that_was_left_in_the_past_have_the_whole_branch() {
+    let session = whole_text(&after(3, DEMO).keys("N N N").app.simulation);
+    let folder = Folder::with(&[("session.play", session.as_bytes())]);
+    assert!(shell(&folder, "granary-tui session.play --slides -").out.contains("s2 crashes"));
+}
+
+#[test]
+fn a_printed_command_that_fits_a_row_is_not_split() {
+    let mut window = TestWindow::of(5);
+    let (name, _) = saved(window.keys("1 t s s s s x s s N W")).expect("it is written");
+    window.app.saved(&name, Ok(()));
+    window.sees("granary-tui 5-servers-tick-4.play --at 'line 11'");
 }

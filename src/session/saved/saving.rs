@@ -15,7 +15,7 @@ use crate::session::finding::SearchResult;
 use crate::session::reloading::has_user_work;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::{Action, EventBuffer, NodeView, Setup};
-use crate::sim::history::TravelError;
+use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::field::Field;
 use crate::sim::play::log_literal::LogLiteral;
 use crate::sim::play::names::is_mark;
@@ -39,6 +39,8 @@ pub const LINE_BYTES_MAX: usize = 2000;
 /// Stands for `tick 0`, which the language lacks. The condition always holds, so this only finishes the current tick.
 pub(super) const END_OF_TICK: &str = "until s1 term>=0 max 0";
 const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can still resume here";
+/// The name of a mark that is not saved, but shows where the current moment lies in a longer run. No user can choose it.
+const CURRENT_MOMENT: &str = "";
 /// The longest log or store that an `expect` lists, in bytes. A longer log is checked by length, a longer store not at
 /// all.
 pub const EXPECTED_BYTES_MAX: usize = 1000;
@@ -160,13 +162,45 @@ pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveEr
     }
 }
 
-/// How far the text of a saved run reaches.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+/// How the text of a saved run relates to the run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct SavedExtent {
-    /// The current tick, if the text goes on beyond the current moment.
-    pub(crate) from_tick: Option<Tick>,
-    /// Whether the text lacks the rest of the user's play, which could not be run.
-    pub(crate) lacks_rest: bool,
+    /// The moment at which the run was saved.
+    pub(crate) moment: Moment,
+    /// The first line after that moment, if the text goes on beyond it. A tick would not do: many moments share one.
+    pub(crate) next_line: Option<u64>,
+    pub(crate) omission: Option<Omission>,
+}
+
+/// What a saved run lacks, although the user may expect it there.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Omission {
+    /// Every step: they are all on other branches.
+    Everything,
+    /// The steps that were undone, because the rest of the open play was saved in their place.
+    UndoneSteps,
+    RestOfOwnPlay,
+    RestOfBuiltInPlay,
+    OtherBranches,
+}
+
+impl Omission {
+    /// What is missing if `saved` is written in place of `simulation`.
+    fn of(saved: &Simulation, simulation: &Simulation) -> Option<Self> {
+        let history = simulation.history();
+        let has_branches = history.tree().branch_count() > 1;
+        let has_rest = saved.narrator().next_statement().is_some() && saved.saved_run().is_none();
+        let unfinished_play = saved.play().filter(|_| has_rest);
+        if saved.history().is_at_start() && has_branches {
+            Some(Self::Everything)
+        } else if !saved.history().has_passed(history.end_of(history.here().branch)) {
+            Some(Self::UndoneSteps)
+        } else if let Some((open, _)) = unfinished_play {
+            Some(if open.shipped.is_some() { Self::RestOfBuiltInPlay } else { Self::RestOfOwnPlay })
+        } else {
+            has_branches.then_some(Self::OtherBranches)
+        }
+    }
 }
 
 /// Like [`saved_text`], but includes what lies ahead.
@@ -174,24 +208,34 @@ pub(crate) fn branch_text(
     simulation: &Simulation,
     title: &str,
 ) -> Result<(String, SavedExtent), SaveError> {
-    let copy = simulation.copy_at_end_of_branch()?;
+    let moment = simulation.history().here();
+    let mut marked = simulation.clone();
+    marked.mark(CURRENT_MOMENT);
+    let copy = marked.copy_at_end_of_branch()?;
     let at_end = copy.as_ref().unwrap_or(simulation);
-    let goes_on = at_end.history().here().steps > simulation.history().here().steps;
-    let extent = SavedExtent {
-        from_tick: goes_on.then(|| simulation.view().now()),
-        lacks_rest: at_end.has_own_play_ahead(),
-    };
-    match play_text(at_end, title) {
+    match play_text_with_next_line(at_end, title) {
         // A session has the play and all branches, and resumes at the current moment.
         Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => {
-            Ok((whole_text(simulation), SavedExtent::default()))
+            Ok((whole_text(simulation), SavedExtent { moment, next_line: None, omission: None }))
         }
-        text => Ok((text?, extent)),
+        result => {
+            let (text, next_line) = result?;
+            let omission = Omission::of(at_end, simulation);
+            Ok((text, SavedExtent { moment, next_line, omission }))
+        }
     }
 }
 
 /// The whole run so far as a play with this title, ending in expectations of the current state.
 pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
+    play_text_with_next_line(simulation, title).map(|(text, _)| text)
+}
+
+/// Returns [`play_text`] and its [`SavedExtent::next_line`].
+fn play_text_with_next_line(
+    simulation: &Simulation,
+    title: &str,
+) -> Result<(String, Option<u64>), SaveError> {
     let open = simulation.play().map(|(open, _)| open);
     let origin = match open {
         None => "a cluster of its own".to_owned(),
@@ -204,7 +248,11 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveErr
     let about = open.and_then(|open| open.play.about.as_deref());
     let mut text = format!("{SAVED_RUN_PREFIX}, from {origin}.\n{CAPTIONS_COMMENT}");
     text += &saved_header(Some(title), about, simulation.setup());
-    let statements = statements_with_notes(simulation)?;
+    let instructions = instructions_since(simulation, 0, true)?;
+    let current_moment = Instruction::Mark(CURRENT_MOMENT.into());
+    let ahead = instructions.iter().skip_while(|instruction| **instruction != current_moment);
+    let ahead_count = ahead.cloned().filter_map(savable).count();
+    let statements = statement_texts(instructions);
     let expected = expectations(simulation);
     let expected_later = alarms_in_rest_of_tick(simulation);
     // One more for `END_OF_TICK`.
@@ -212,9 +260,13 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveErr
     if count > STATEMENTS_MAX {
         return Err(SaveError::TooManyStatements(count));
     }
-    text += &repeating::lines(&statements);
+    let (past, ahead) = statements.split_at(statements.len() - ahead_count);
+    text += &repeating::lines(past);
+    let goes_on = !ahead.is_empty() || !expected_later.is_empty();
+    let next_line = goes_on.then(|| text.lines().count() as u64 + 1);
+    text += &repeating::lines(ahead);
     text += "\n# What is so now.\n";
-    with_expectations(text, &expected, &expected_later)
+    Ok((with_expectations(text, &expected, &expected_later)?, next_line))
 }
 
 /// Saves a search result as a play. It runs from the very start, and expects the condition and any violations.
@@ -226,7 +278,7 @@ pub fn found_text(simulation: &Simulation, result: &SearchResult) -> Result<Stri
     };
     let mut text = format!("{FOUND_RUN_PREFIX}: the last expectation holds, and {path_clause}.\n");
     text += &saved_header(None, None, simulation.setup());
-    text += &repeating::lines(&statements_with_notes(simulation)?);
+    text += &repeating::lines(&statement_texts(instructions_since(simulation, 0, true)?));
     let mut expected = alarms(simulation.history().current_run());
     expected.retain(|alarm| *alarm != result.condition);
     expected.push(visible(&result.condition).into_owned());
@@ -255,10 +307,6 @@ fn write_expectations(text: &mut String, conditions: &[String]) {
     for condition in conditions {
         text.extend(["expect ", condition, "\n"]);
     }
-}
-
-fn statements_with_notes(simulation: &Simulation) -> Result<Vec<String>, SaveError> {
-    instructions_since(simulation, 0, true).map(statement_texts)
 }
 
 fn statements_without_notes(simulation: &Simulation) -> Result<Vec<String>, SaveError> {
@@ -314,14 +362,14 @@ pub(in crate::session) fn saved_statement(instruction: &Instruction) -> String {
     }
 }
 
-/// The command line that opens a saved play at the moment at which it was saved.
+/// The command line that opens a play at its end.
 pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
 }
 
-/// The command line that opens a saved play at a tick.
-pub(crate) fn open_at_tick(file: &str, tick: Tick) -> String {
-    format!("granary-tui {} --at {}", shell_word(file), in_shell_quotes(&format!("tick {tick}")))
+/// The command line that opens a play before this line runs.
+pub(crate) fn open_at_line(file: &str, line: u64) -> String {
+    format!("granary-tui {} --at {}", shell_word(file), in_shell_quotes(&format!("line {line}")))
 }
 
 /// Whether the open play has a task. Only a session file can restore a task, because saved plays omit goals.
@@ -347,7 +395,7 @@ pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     if is_within_line {
         return None;
     }
-    Some(format!("granary-tui {name} --at {}", in_shell_quotes(&format!("line {line}"))))
+    Some(open_at_line(name, line))
 }
 
 /// Conditions that describe the current state: the leader, each node, and any violations.

@@ -71,14 +71,15 @@ impl App {
         app
     }
 
-    /// The other open runs, then the current one. Each comes with the name of the file that holds its current
+    /// The other open runs, then the current one. Each comes with the name of the file that opens at its current
     /// moment, if any.
     pub fn into_runs(self) -> impl Iterator<Item = (Simulation, Option<String>)> {
         let current = Run { simulation: self.simulation, ui: self.ui };
         let runs = self.left_runs.into_iter().chain(self.earlier_runs).chain([current]);
         runs.map(|Run { simulation, ui }| {
-            let is_saved = ui.saved_at == Some(simulation.history().here())
-                && ui.saved_extent.from_tick.is_none();
+            let is_saved = ui.saved_extent.is_some_and(|extent| {
+                extent.moment == simulation.history().here() && extent.next_line.is_none()
+            });
             let file_name = if is_saved { ui.saved_as } else { None };
             (simulation, file_name)
         })

@@ -193,10 +193,10 @@ pub struct Ui {
     pub(super) menu_pause: MenuPause,
     /// The file that the run was last saved to.
     pub saved_as: Option<String>,
-    /// The moment that the file `saved_as` restores.
+    /// The last moment that the file `saved_as` holds.
     pub saved_at: Option<Moment>,
-    /// How far the play that was last saved reaches.
-    pub(crate) saved_extent: SavedExtent,
+    /// Describes the run that is being written, or that `saved_as` holds.
+    pub(crate) saved_extent: Option<SavedExtent>,
     pub(crate) hand_in: Option<PendingHandIn>,
     /// The number of runs that were set aside to open another, and that the user can return to.
     pub earlier_runs: usize,
@@ -253,7 +253,7 @@ impl Default for Ui {
             menu_pause: MenuPause::default(),
             saved_as: None,
             saved_at: None,
-            saved_extent: SavedExtent::default(),
+            saved_extent: None,
             hand_in: None,
             earlier_runs: 0,
             left_runs: 0,

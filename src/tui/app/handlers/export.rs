@@ -3,7 +3,7 @@
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
 use crate::session::saved::saving::{
-    branch_text, open_at_end, open_at_tick, replay_line, replay_statements,
+    Omission, branch_text, open_at_end, open_at_line, replay_line, replay_statements,
 };
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
@@ -108,7 +108,12 @@ impl App {
         } else if name.ends_with(SLIDES_EXTENSION) {
             let ends_here = false;
             let mut app = self.copy_for_export();
-            if self.simulation.play().is_none()
+            let narrator = self.simulation.narrator();
+            let is_in_story =
+                narrator.has_texts() && !narrator.is_saved_run() && !narrator.has_diverged();
+            // The slides of a story have all its pages anyway.
+            if !is_in_story
+                && self.simulation.attempt().is_none()
                 && let Some(at_end) =
                     self.simulation.copy_at_end_of_branch().map_err(|error| error.to_string())?
             {
@@ -118,7 +123,7 @@ impl App {
         } else {
             let (text, extent) = branch_text(&self.simulation, file_name::title(&name))
                 .map_err(|error| error.to_string())?;
-            self.ui.saved_extent = extent;
+            self.ui.saved_extent = Some(extent);
             text
         };
         let overwrite = self.ui.is_overwrite_confirmed(&name);
@@ -129,20 +134,31 @@ impl App {
 
     /// Reports the result of a save. On failure, reopens the prompt.
     pub fn saved(&mut self, name: &str, result: Result<(), ExportError>) {
+        let lacks_rest = self.lacks_rest_of_open_file(name);
+        if result.is_err() && name.ends_with(PLAY_EXTENSION) {
+            self.ui.saved_extent = None;
+        }
         match result {
             Ok(()) if name.ends_with(PLAY_EXTENSION) => {
+                for run in self.earlier_runs.iter_mut().chain(&mut self.left_runs) {
+                    if run.ui.saved_as.as_deref() == Some(name) {
+                        // Its file has just been overwritten.
+                        run.ui.saved_extent = None;
+                    }
+                }
                 self.ui.saved_as = Some(name.to_owned());
                 if let Some(hand_in) = self.ui.hand_in.take() {
                     hand_in::report(self, name, &hand_in);
                     // A hand-in holds only the student's own steps, not the whole run.
                     self.ui.saved_at = None;
+                    self.ui.saved_extent = None;
                 } else {
                     self.ui.say(self.saved_play_text(name));
                     self.ui.saved_at = Some(self.simulation.end_of_path_ahead());
                 }
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
-            Err(ExportError::Exists) if self.lacks_rest_of_open_file(name) => {
+            Err(ExportError::Exists) if lacks_rest => {
                 self.ask_to_overwrite(
                     name,
                     "already exists, and this run lacks the rest of the open play",
@@ -160,7 +176,9 @@ impl App {
     /// Whether the play that is being saved leaves out steps of the open one.
     fn lacks_rest_of_open_file(&self, name: &str) -> bool {
         let has_left_replay = self.simulation.saved_run().is_some_and(|run| run.is_cut_short());
-        name.ends_with(PLAY_EXTENSION) && (has_left_replay || self.ui.saved_extent.lacks_rest)
+        let omission = self.ui.saved_extent.and_then(|extent| extent.omission);
+        name.ends_with(PLAY_EXTENSION)
+            && (has_left_replay || omission == Some(Omission::RestOfOwnPlay))
     }
 
     /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
@@ -180,20 +198,29 @@ impl App {
 
     /// The status line after a run has been saved as a play.
     fn saved_play_text(&self, name: &str) -> String {
-        let command = match self.ui.saved_extent.from_tick {
-            Some(tick) => open_at_tick(name, tick),
-            None => open_at_end(name),
-        };
         if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
-            format!("saved {name}, but it is not a hand-in: press n to reach the task")
-        } else if self.ui.saved_extent.lacks_rest {
-            format!("saved as {name}, but without the part of the play that has not run yet")
-        } else if self.ui.preferences.in_browser {
-            format!("saved as {name}; to open it, drop it on this page")
-        } else if self.simulation.history().tree().branch_count() > 1 {
-            format!("saved this branch: {command}")
-        } else {
-            format!("saved as {name}: {command}")
+            return format!("saved {name}, but it is not a hand-in: press n to reach the task");
+        }
+        let extent = self.ui.saved_extent;
+        let in_browser = self.ui.preferences.in_browser;
+        let summary = match extent.and_then(|extent| extent.omission) {
+            Some(Omission::Everything) => {
+                return format!("saved {name}, but this branch is empty: B lists the others");
+            }
+            Some(Omission::UndoneSteps) => {
+                "saved the play's rest, not the steps that you undid".to_owned()
+            }
+            Some(Omission::RestOfOwnPlay | Omission::RestOfBuiltInPlay) => {
+                "saved without the part of the play that has not run yet".to_owned()
+            }
+            Some(Omission::OtherBranches) if !in_browser => "saved this branch".to_owned(),
+            Some(Omission::OtherBranches) => format!("saved this branch as {name}"),
+            None => format!("saved as {name}"),
+        };
+        match extent.and_then(|extent| extent.next_line) {
+            _ if in_browser => format!("{summary}; to open it, drop it on this page"),
+            Some(line) => format!("{summary}: {}", open_at_line(name, line)),
+            None => format!("{summary}: {}", open_at_end(name)),
         }
     }
 }

@@ -20,7 +20,13 @@ fn lines(status: &StatusLine, width: u16) -> Vec<String> {
     if columns(&status.text) < width {
         return vec![status.text.clone()];
     }
-    let mut lines = wrap(&visible(&status.text), width.saturating_sub(1));
+    let text = visible(&status.text);
+    // A command that is split over two rows cannot be copied.
+    let command_start = text.find(": granary-tui ").map(|colon| colon + 2);
+    let command_start = command_start.filter(|start| columns(&text[*start..]) < width);
+    let before_command = command_start.map_or(&*text, |start| text[..start].trim_end());
+    let mut lines = wrap(before_command, width.saturating_sub(1));
+    lines.extend(command_start.map(|start| text[start..].to_owned()));
     if lines.len() > HEIGHT_MAX {
         // The pen cuts this line, and marks the cut.
         let overflow = lines.split_off(HEIGHT_MAX - 1).join(" ");
