@@ -44,7 +44,7 @@ impl Simulation {
         if !self.is_in_past() {
             return false;
         }
-        if self.attempt().is_some() && self.narrator().is_play_ahead() {
+        if self.is_in_task_with_solution() && self.narrator().is_play_ahead() {
             return false;
         }
         // An action that was just undone is not repeated, unless it is the play's.
@@ -422,7 +422,7 @@ impl Simulation {
     /// Updates the feed, the play and the task after a move.
     fn update_after_travel(&mut self) {
         self.reports.follow(&self.history);
-        if self.attempt().is_none() {
+        if !self.is_in_task_with_solution() {
             self.story.follow(&self.history);
         }
         self.recompute_story_exit();

@@ -213,7 +213,6 @@ impl Simulation {
         fn times_left(&self, verb: &str) -> u64 = times_left in attempt else u64::MAX;
         fn spent(&self) -> Vec<Action> = limited_actions in attempt else Vec::new();
         fn hints(&self) -> (Vec<&str>, usize) = hints in attempt else (Vec::new(), 0);
-        fn is_judged_task(&self) -> bool = is_graded in attempt else false;
         fn is_last_task(&self) -> bool = is_last_task in attempt else false;
         fn is_only_time_missing(&self) -> bool = is_only_time_missing in attempt else false;
         fn is_solved_otherwise(&self) -> bool = differs_from_solution in attempt else false;
@@ -234,7 +233,12 @@ impl Simulation {
     }
 
     pub fn hand_in(&self, student: &str) -> Option<String> {
-        grading::hand_in_text(self, Some(student))
+        self.attempt()?;
+        grading::best_hand_in(self, Some(student)).map(|(text, _)| text)
+    }
+
+    pub fn is_judged_task(&self) -> bool {
+        self.attempt().is_some()
     }
 
     pub fn deciding_event(&self, answer: usize) -> Option<&ClusterEvent> {

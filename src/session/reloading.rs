@@ -166,9 +166,9 @@ impl Reopening {
                 if let Err(failure) = simulation.work_within_budget(SLICE_STEPS, &mut budget) {
                     self.failure.get_or_insert(failure);
                 }
-            } else if next.is_some_and(|(index, _)| index < self.position) {
-                simulation.queue_next_statement();
-            } else {
+            } else if next.is_none_or(|(index, _)| index >= self.position)
+                || !simulation.queue_next_statement()
+            {
                 if let Some(bookmark) = &self.page_bookmark {
                     simulation.narrate_from_start().map_err(OpenError::Lost)?;
                     let keys = simulation.saved_run().map(|run| run.page_keys());

@@ -24,6 +24,7 @@ use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::sim::explain::logs::Logs;
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::completion::{self, Completion};
+use crate::sim::play::lesson::waits_for_student;
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::requests::RequestLog;
@@ -236,17 +237,22 @@ impl Simulation {
         Ok(())
     }
 
-    /// Queues the next statement of the open play. Returns whether there is one.
+    /// Queues the next statement of the open play. Returns whether there is one that can run without the student.
     pub(crate) fn queue_next_statement(&mut self) -> bool {
-        let Some((index, statement)) = self.story.next_statement(self.view().rules()) else {
+        let next = self.story.next_statement(self.view().rules()).map(|(index, _)| index);
+        let Some(index) = next.filter(|index| !waits_for_student(self.story.statements(), *index))
+        else {
             return false;
         };
-        let statement = statement.clone();
+        self.queue_statement_of_play(index);
+        true
+    }
+
+    pub(super) fn queue_statement_of_play(&mut self, index: usize) {
         self.player.queue(QueuedStatement {
             play_position: Some(index + 1),
-            ..QueuedStatement::new(statement)
+            ..QueuedStatement::new(self.story.statements()[index].clone())
         });
-        true
     }
 
     /// Parses a line of the play language and queues its statements, for [`Self::work`] to run.
@@ -420,6 +426,7 @@ impl Simulation {
         let has_ended = !matches!(status, Ok(PlanStatus::More));
         if has_ended && let Some(position) = queued.play_position {
             self.advance_play(position);
+            self.record_goal_if_reached();
         }
         match status {
             Ok(PlanStatus::More) => {
@@ -461,7 +468,14 @@ impl Simulation {
                 .begin_instruction(Instruction::act(rest), undo_with_previous)
                 .map(|()| PlanStatus::More);
         }
-        match self.player.script.next(self.history.current_run())? {
+        let step = match self.player.script.next(self.history.current_run()) {
+            // A student who solves one task may reach the next goal on the way.
+            Err(_) if queued.statement.what.is_goal() && self.follows_own_solution() => {
+                ScriptStep::Done
+            }
+            step => step?,
+        };
+        match step {
             ScriptStep::Do { instruction, joined } => {
                 self.begin_instruction(instruction, joined || queued.undo_with_previous)?;
                 if queued.is_hidden_setup {

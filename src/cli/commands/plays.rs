@@ -5,10 +5,11 @@ use crate::cli::exit::SUCCESS;
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
-use anyhow::{Context, Error, Result, anyhow, bail};
+use anyhow::{Context, Error, Result, anyhow, bail, ensure};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
-use granary::play::{Instruction, Play, parse_play};
+use granary::play::print::statement_text;
+use granary::play::{Instruction, Play, Statement, parse_play};
 use granary::session::course::grading::Exercise;
 use granary::session::course::practice;
 use granary::session::saved::saving::shell_word;
@@ -74,7 +75,7 @@ pub fn objection_to_solution(play: &Play) -> Option<String> {
     Some(format!("its own solution would not be accepted: {objection}"))
 }
 
-/// Prints an exercise without its solution. Runs the solution first and fails if it misses the goal, because the
+/// Prints an exercise without its solutions. Runs them first and fails if one misses its goal, because the
 /// printed copy cannot be checked.
 fn print_exercise(file: &OsStr) -> Result<u8> {
     let file = &sources::resolve(file).map_err(Error::msg)?;
@@ -83,28 +84,28 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;
     let text = granary::play::with_lf_line_ends(str::from_utf8(&text)?);
     check_passes(&name, &play)?;
+    let mut later_tasks = Vec::new();
     if play.statements.iter().any(|statement| statement.what.is_goal()) {
-        Exercise::of(play.clone()).map_err(|reason| anyhow!("{name}: {reason}"))?;
+        let exercise = Exercise::of(play.clone());
+        later_tasks = exercise
+            .and_then(|exercise| exercise.later_tasks())
+            .map_err(|reason| anyhow!("{name}: {reason}"))?;
     }
     if let Some(objection) = objection_to_solution(&play) {
         bail!("{name}: {objection}");
     }
-    let first_solution_step =
-        play.statements.iter().find(|statement| matches!(statement.what, Instruction::Solve(_)));
-    let lines_before_solution = match first_solution_step {
-        Some(statement) => usize::try_from(statement.place.line - 1).unwrap_or(usize::MAX),
-        None => usize::MAX,
+    let is_solution = |statement: &Statement| matches!(statement.what, Instruction::Solve(_));
+    let solution_start = play.statements.iter().position(is_solution);
+    let hand_out = match solution_start {
+        Some(index) => {
+            let (kept, rest) = play.statements.split_at(index);
+            let hand_out = text_above(&text, kept, &rest[0]).context(name.clone())?;
+            let hand_out = with_later_tasks(hand_out, &later_tasks).context(name.clone())?;
+            warn_of_missing_pages(rest);
+            hand_out
+        }
+        None => text.lines().map(|line| line.to_owned() + "\n").collect(),
     };
-    let mut lines: Vec<_> = text.lines().take(lines_before_solution).collect();
-    if first_solution_step.is_some() {
-        // The comments directly above a solution may give it away.
-        let has_statement = |line: &&str| line.trim_start().starts_with(|c| c != '#');
-        lines.truncate(lines.iter().rposition(has_statement).map_or(0, |index| index + 1));
-    }
-    let hand_out = lines.join("\n") + "\n";
-    parse_play(&hand_out).map_err(|error| {
-        anyhow!("the solution must be on separate lines, below the part that students get: {error}")
-    })?;
     if practice::is_problem(&play) {
         output::print_error(&format!(
             "warning: this play contains its answers; `granary-tui lessons --hand-out {}` prints a worksheet without them",
@@ -113,4 +114,50 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     }
     Output::open().write_raw(hand_out.as_bytes());
     Ok(SUCCESS)
+}
+
+/// The lines of a play above its first solution, which must hold exactly the statements `kept`.
+fn text_above(text: &str, kept: &[Statement], solution: &Statement) -> Result<String> {
+    let line = solution.place.line;
+    let line_count = usize::try_from(line - 1).unwrap_or(usize::MAX);
+    let mut lines: Vec<_> = text.lines().take(line_count).collect();
+    // The comments directly above a solution may give it away.
+    let has_statement = |line: &&str| line.trim_start().starts_with(|c| c != '#');
+    lines.truncate(lines.iter().rposition(has_statement).map_or(0, |index| index + 1));
+    let above = lines.join("\n") + "\n";
+    ensure!(
+        parse_play(&above).is_ok_and(|play| play.statements == kept),
+        "the solution must be on separate lines, below the part that students get: see line {line}"
+    );
+    Ok(above)
+}
+
+fn with_later_tasks(mut hand_out: String, later_tasks: &[Statement]) -> Result<String> {
+    for statement in later_tasks {
+        if statement.what == Instruction::ResetCounters {
+            hand_out += "\n# The play goes on from your own solution.\n";
+        }
+        hand_out.extend([&statement_text(statement), "\n"]);
+    }
+    parse_play(&hand_out).map_err(|error| {
+        anyhow!("a later goal cannot do without your solution: {}", error.fault)
+    })?;
+    Ok(hand_out)
+}
+
+/// Warns if students need a page that is left out: a question, or a text that leads to a goal. `rest` begins with the
+/// first solution.
+fn warn_of_missing_pages(rest: &[Statement]) {
+    let last_goal = rest.iter().rposition(|statement| statement.what.is_goal()).unwrap_or(0);
+    for (index, statement) in rest.iter().enumerate() {
+        let page = match statement.what {
+            Instruction::Ask(_) => "question",
+            Instruction::Note(_) if index < last_goal => "note",
+            _ => continue,
+        };
+        output::print_error(&format!(
+            "warning: the {page} in line {} is left out, because it follows a solution",
+            statement.place.line
+        ));
+    }
 }

@@ -4,38 +4,44 @@
 //! replace the model solution, so a hand-in cannot change the exercise's start, limits or goal. As an exception, a
 //! built-in lesson or challenge runs with the hand-in's `pipeline` setting. A claim that the task is impossible is
 //! accepted only if the hand-in was made for this exercise; see the `origin` module.
+//!
+//! A hand-in for several goals has a *part* for each. A later part begins with a note, and has its own `mark hand-in`.
+//! In a hand-out, each task continues from the student's solution to the one before. In a play with model solutions it
+//! continues from the model, and the part says so by beginning with `back hand-in`.
 
 mod origin;
+mod writing;
+
+pub(crate) use writing::{Standing, best_hand_in, has_solved_task};
 
 use super::pipelined;
 use crate::raft::node::event::words;
 use crate::raft::text::checksum;
-use crate::session::saved::saving::{instructions_since, savable, saved_statement};
-use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
-use crate::sim::play::lesson::{Task, task};
-use crate::sim::play::names::Name;
-use crate::sim::play::print::{header_text, statement_text};
+use crate::sim::play::lesson::{Task, goals, task};
+use crate::sim::play::print::statement_text;
 use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play, run_play_quoting};
-use crate::sim::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
+use crate::sim::play::statement::{Instruction, SourcePosition, Statement};
 use crate::sim::play::{Play, parse_bytes};
-use origin::{ABOUT_PREFIX, Origin, fingerprint, text_without_title};
-use std::cmp::{Ordering, Reverse};
+use origin::{Origin, fingerprint, text_without_title};
+use std::cmp::Reverse;
 use std::fmt;
 
 /// The mark before the student's own steps.
 const HAND_IN: &str = "hand-in";
 /// The mark with which a student claims that the goal cannot be reached.
 const IMPOSSIBLE: &str = "impossible";
-/// The budget of work for one hand-in, in server ticks and deliveries.
+/// The note between two parts of a hand-in.
+const NEXT_PART: &str = "The next goal follows.";
+/// The budget of work for one goal of a hand-in, in server ticks and deliveries.
 const BUDGET: u64 = 1_000_000;
 
-/// A play up to the end of its first task.
+/// A play up to the end of its last task.
 pub struct Exercise {
     play: Play,
-    /// The index of the goal among the statements.
-    goal: usize,
+    /// The indexes of the goals among the statements; at least one.
+    goals: Vec<usize>,
     /// For a built-in exercise: the version that grades hand-ins made with pipelining.
     pipelined: Option<Box<Self>>,
 }
@@ -85,7 +91,33 @@ impl fmt::Display for Judgement {
     }
 }
 
-/// Ranks hand-ins, from worst to best.
+/// What a hand-in has for one goal.
+struct Part<'a> {
+    steps: Vec<&'a Statement>,
+    claims_impossible: bool,
+    /// Whether the task began where the model solution of the previous one ends.
+    follows_model: bool,
+}
+
+impl<'a> Part<'a> {
+    /// Reads the statements from the first `mark hand-in` on. Returns at least one part.
+    fn all_in(statements: &'a [Statement]) -> Vec<Self> {
+        let is_separator =
+            |it: &Statement| it.what.words().is_some_and(|words| &**words == NEXT_PART);
+        let back = Instruction::Back(HAND_IN.into());
+        let read = |part: &'a [Statement]| {
+            let own = part.iter().skip_while(|statement| !is_mark(statement, HAND_IN));
+            Self {
+                steps: own.clone().filter(|statement| is_step(statement)).collect(),
+                claims_impossible: own.clone().any(|statement| is_mark(statement, IMPOSSIBLE)),
+                follows_model: part.first().is_some_and(|first| first.what == back),
+            }
+        };
+        statements.split(is_separator).map(read).collect()
+    }
+}
+
+/// Ranks the answers to one goal, from worst to best.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Achievement {
     Unsolved,
@@ -116,20 +148,18 @@ impl Observer for GoalWatch {
 impl Exercise {
     /// Extracts the exercise from a play. Fails if the play has no goal, or cannot run up to its goal.
     pub fn of(play: Play) -> Result<Self, String> {
-        let pipelined = pipelined::version_of(&play).map(Self::up_to_first_task).transpose()?;
-        Ok(Self { pipelined: pipelined.map(Box::new), ..Self::up_to_first_task(play)? })
+        let pipelined = pipelined::version_of(&play).map(Self::up_to_last_task).transpose()?;
+        Ok(Self { pipelined: pipelined.map(Box::new), ..Self::up_to_last_task(play)? })
     }
 
-    fn up_to_first_task(mut play: Play) -> Result<Self, String> {
-        let is_goal = |statement: &Statement| statement.what.is_goal();
-        let goal = play.statements.iter().position(is_goal);
-        let goal = goal.ok_or("this play has no `goal`, so there is nothing to grade")?;
-        let end = task(&play.statements, goal).map_or(goal + 1, |task| task.solution.end);
-        play.statements.truncate(end);
-        let start = Play { statements: play.statements[..=goal].to_vec(), ..play.clone() };
+    fn up_to_last_task(mut play: Play) -> Result<Self, String> {
+        let goals: Vec<_> = goals(&play.statements).collect();
+        let last = *goals.last().ok_or("this play has no `goal`, so there is nothing to grade")?;
+        play.statements.truncate(task_at(&play, last).solution.end);
+        let start = Play { statements: play.statements[..=goals[0]].to_vec(), ..play.clone() };
         let (_, verdict) = run_play_quoting(&start, BUDGET, &mut NoObserver);
         match verdict {
-            Verdict::Held => Ok(Self { play, goal, pipelined: None }),
+            Verdict::Held => Ok(Self { play, goals, pipelined: None }),
             Verdict::Failed { place, failure } => {
                 Err(format!("the exercise fails before its goal, at {place}: {failure}"))
             }
@@ -139,49 +169,79 @@ impl Exercise {
         }
     }
 
-    /// Grades the model solution like a hand-in, and returns why it fails. Returns `None` if it passes or is absent.
+    /// Grades each model solution like a hand-in, and returns why one fails. Returns `None` if they pass or are absent.
     pub fn objection_to_solution(&self) -> Option<String> {
-        let task = task(&self.play.statements, self.goal).filter(|task| !task.needs_break)?;
-        let mut steps = Vec::new();
-        for statement in &self.play.statements[task.solution] {
-            if let Instruction::Solve(instruction) = &statement.what {
-                steps.push(Statement { place: statement.place, what: (**instruction).clone() });
+        self.goals.iter().find_map(|&goal| {
+            let task = task_at(&self.play, goal);
+            let steps = model_steps(&self.play, goal);
+            if task.needs_break || steps.is_empty() {
+                return None;
             }
+            let start = &self.play.statements[..goal];
+            match self.replay(start, goal, &steps.iter().collect::<Vec<_>>()) {
+                Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
+                Judgement::NotReached(why) => Some(why),
+                _ => None,
+            }
+        })
+    }
+
+    /// The statements of a hand-out that follow its first task: each later task, and the steps that lead to it. Fails if
+    /// students could not get there from a solution of their own.
+    #[doc(hidden)]
+    pub fn later_tasks(&self) -> Result<Vec<Statement>, String> {
+        let mut statements = Vec::new();
+        for pair in self.goals.windows(2) {
+            let (previous, goal) = (pair[0], pair[1]);
+            if task_at(&self.play, previous).needs_break {
+                let line = self.play.statements[previous].place.line;
+                return Err(format!(
+                    "students cannot get past the impossible goal in line {line}: make it the last"
+                ));
+            }
+            statements.push(Instruction::ResetCounters.into());
+            for step in steps_between(&self.play, previous, goal) {
+                if depends_on_exact_steps(&step.what) {
+                    return Err(format!(
+                        "`{}` in line {} may work only after your own solution, but students go on from theirs",
+                        statement_text(step),
+                        step.place.line
+                    ));
+                }
+                statements.push(step.clone());
+            }
+            let task = goal..task_at(&self.play, goal).solution.start;
+            statements.extend_from_slice(&self.play.statements[task]);
         }
-        steps.retain(is_step);
-        match self.replay(&steps.iter().collect::<Vec<_>>()) {
-            Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
-            Judgement::NotReached(why) if !steps.is_empty() => Some(why),
-            _ => None,
-        }
+        Ok(statements)
     }
 
     pub fn grade(&self, hand_in: &Play) -> Grade {
         self.grade_with_remark(hand_in, "").0
     }
 
-    /// Grades a hand-in that was parsed from `text`. If the hand-in was made for another exercise, also returns a
-    /// remark that names that exercise. A failing grade repeats the remark in its reason.
+    /// Grades a hand-in that was parsed from `text`. Also returns a remark if the hand-in was made for another exercise,
+    /// or passes without covering all goals. A failing grade repeats the remark in its reason.
     pub fn grade_with_remark(&self, hand_in: &Play, text: &str) -> (Grade, Option<String>) {
-        if let Some(pipelined) = &self.pipelined
-            && hand_in.setup.rules.is_pipelining()
-        {
-            return pipelined.grade_with_remark(hand_in, text);
-        }
+        let exercise = self.version_for(hand_in);
         let student = hand_in.title.clone();
-        let statements = &hand_in.statements;
-        let Some(mark_index) = statements.iter().position(|statement| is_mark(statement, HAND_IN))
-        else {
+        let Some(mark_index) = mark_index(hand_in) else {
             let why = "it has no line `mark hand-in`: save it with W during the task";
             let outcome = Judgement::Unreadable(why.to_owned());
             return (Grade { student, outcome, steps: Vec::new() }, None);
         };
-        let after_mark = &statements[mark_index + 1..];
-        let steps: Vec<_> = after_mark.iter().filter(|statement| is_step(statement)).collect();
-        let claims_impossible = after_mark.iter().any(|statement| is_mark(statement, IMPOSSIBLE));
-        let (origin, remark) = self.origin(hand_in, mark_index, text);
-        let mut outcome = self.judge(&steps, claims_impossible, origin);
+        let mut parts = Part::all_in(&hand_in.statements[mark_index..]);
+        parts.truncate(exercise.goals.len());
+        let (origin, mut remark) = exercise.origin(hand_in, mark_index, parts.len(), text);
+        let mut outcome = overall(exercise.judge_parts(&parts, origin));
+        let claims_impossible = parts.iter().any(|part| part.claims_impossible);
+        // The first goal of a built-in challenge is enough to pass it.
+        let is_incomplete = parts.len() < exercise.goals.len() && self.pipelined.is_none();
         match (&mut outcome, &remark) {
+            (Judgement::Reached(_), None) if is_incomplete => {
+                let (count, all) = (parts.len(), exercise.goals.len());
+                remark = Some(format!("it covers only {count} of {all} goals"));
+            }
             (Judgement::Reached(_), _) => {}
             (_, Some(remark))
                 if origin == Origin::OtherExercise
@@ -192,35 +252,66 @@ impl Exercise {
             (Judgement::NotReached(why) | Judgement::NotAllowed(why), Some(remark)) => {
                 why.extend(["; ", remark]);
             }
-            (Judgement::NotReached(why), None) if !self.begins_like(hand_in, mark_index) => {
+            (Judgement::NotReached(why), None) if !exercise.begins_like(hand_in, mark_index) => {
                 why.push_str("; the file does not begin like the exercise");
             }
             _ => {}
         }
-        (Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }, remark)
+        let steps = parts.into_iter().flat_map(|part| part.steps).map(statement_text).collect();
+        (Grade { student, outcome, steps }, remark)
     }
 
-    fn achievement(&self, hand_in: &Play) -> Achievement {
-        if hand_in.statements.iter().any(|statement| is_mark(statement, IMPOSSIBLE)) {
-            return Achievement::ClaimsImpossible;
-        }
-        match self.grade(hand_in).outcome {
+    fn version_for(&self, hand_in: &Play) -> &Self {
+        self.pipelined.as_deref().filter(|_| hand_in.setup.rules.is_pipelining()).unwrap_or(self)
+    }
+
+    /// What a hand-in for this exercise achieves for each goal that it covers.
+    fn achievements(&self, hand_in: &Play) -> Vec<Achievement> {
+        let parts = Part::all_in(&hand_in.statements[mark_index(hand_in).unwrap_or(0)..]);
+        let judgements = self.version_for(hand_in).judge_parts(&parts, Origin::ThisExercise);
+        let achievement = |(part, judgement): (&Part<'_>, _)| match judgement {
+            _ if part.claims_impossible => Achievement::ClaimsImpossible,
             Judgement::Reached(actions) => Achievement::Solved(Reverse(actions)),
             _ => Achievement::Unsolved,
-        }
+        };
+        parts.iter().zip(judgements).map(achievement).collect()
     }
 
-    fn judge(&self, steps: &[&Statement], claims_impossible: bool, origin: Origin) -> Judgement {
+    fn judge_parts(&self, parts: &[Part<'_>], origin: Origin) -> Vec<Judgement> {
+        let mut judgements = Vec::new();
+        let mut start = Vec::new();
+        for (number, (part, &goal)) in parts.iter().zip(&self.goals).enumerate() {
+            if number == 0 || part.follows_model {
+                start = self.play.statements[..goal].to_vec();
+            } else if matches!(judgements.last(), Some(Judgement::Reached(_))) {
+                start.extend(parts[number - 1].steps.iter().copied().cloned());
+                start.push(Instruction::ResetCounters.into());
+                start.extend(steps_between(&self.play, self.goals[number - 1], goal).cloned());
+            } else {
+                judgements.push(Judgement::NotReached("the goal before it was missed".to_owned()));
+                continue;
+            }
+            judgements.push(self.judge(&start, goal, part, origin));
+        }
+        judgements
+    }
+
+    fn judge(
+        &self,
+        start: &[Statement],
+        goal: usize,
+        part: &Part<'_>,
+        origin: Origin,
+    ) -> Judgement {
         // A goal that needs a rule switched off is impossible, and the right answer is to say so.
-        let is_impossible =
-            task(&self.play.statements, self.goal).is_some_and(|task| task.needs_break);
-        if claims_impossible && is_impossible && origin == Origin::ThisExercise {
+        let is_impossible = task_at(&self.play, goal).needs_break;
+        if part.claims_impossible && is_impossible && origin == Origin::ThisExercise {
             return Judgement::Reached(0);
         }
-        let why = match self.replay(steps) {
+        let why = match self.replay(start, goal, &part.steps) {
             // An impossible task can still be solved if it allows `break`.
             reached @ Judgement::Reached(_) => return reached,
-            _ if claims_impossible && (is_impossible || steps.is_empty()) => {
+            _ if part.claims_impossible && (is_impossible || part.steps.is_empty()) => {
                 "says that it cannot be done"
             }
             _ if is_impossible => "the task is impossible; press 0 in the task to say so",
@@ -229,11 +320,9 @@ impl Exercise {
         Judgement::NotReached(why.to_owned())
     }
 
-    /// Checks that the steps are allowed, and runs them in place of the model solution.
-    fn replay(&self, steps: &[&Statement]) -> Judgement {
-        let Some(task) = task(&self.play.statements, self.goal) else {
-            return Judgement::NotReached(String::new());
-        };
+    /// Checks that the steps are allowed, and runs them in place of the model solution. `start` leads to the task.
+    fn replay(&self, start: &[Statement], goal: usize, steps: &[&Statement]) -> Judgement {
+        let task = task_at(&self.play, goal);
         let mut earlier_actions = Vec::new();
         for step in steps {
             let is_allowed = match &step.what {
@@ -241,7 +330,9 @@ impl Exercise {
                     let refusal = task.refuses(&earlier_actions, action, self.play.setup.nodes);
                     earlier_actions.push(action.clone());
                     let fits_task = refusal.is_none() || is_part_of_allowed_action(&task, action);
-                    fits_task && !self.uses_name(name.as_ref())
+                    let is_name_taken =
+                        name.is_some() && start.iter().any(|it| it.what.name() == name.as_ref());
+                    fits_task && !is_name_taken
                 }
                 Instruction::Until { .. } => true,
                 _ => false,
@@ -250,34 +341,87 @@ impl Exercise {
                 return Judgement::NotAllowed(statement_text(step));
             }
         }
-        if steps.is_empty() {
-            return Judgement::NotReached("nothing was done".to_owned());
-        }
-        let mut play = self.play.clone();
-        play.statements.truncate(task.solution.start);
-        play.statements.extend(steps.iter().map(|step| Statement {
+        let mut statements = [start, &self.play.statements[goal..task.solution.start]].concat();
+        let first_step = statements.len();
+        statements.extend(steps.iter().map(|step| Statement {
             place: step.place,
             what: Instruction::Solve(Box::new(step.what.clone())),
         }));
         let mut watch = GoalWatch::default();
-        let (run, verdict) = run_play(&play, BUDGET, &mut watch);
-        if let Some(statements_begun) = watch.reached {
-            let steps_taken = &steps[..statements_begun - task.solution.start];
+        let (run, verdict) =
+            run_play(&Play { statements, ..self.play.clone() }, BUDGET, &mut watch);
+        // `start` may reach earlier goals.
+        if let Some(statements_begun) = watch.reached.filter(|count| *count > first_step) {
+            let steps_taken = &steps[..statements_begun - first_step];
             let actions = steps_taken.iter().filter_map(|step| step.what.action());
             return Judgement::Reached(actions.filter(|action| !action.passes_time()).count());
         }
         Judgement::NotReached(match (verdict, run.evaluate(task.condition)) {
             (Verdict::OverBudget { .. }, _) => "it takes too long".to_owned(),
+            (Verdict::Failed { failure, .. }, _) if watch.statements_begun <= start.len() => {
+                format!("the task cannot begin: {failure}")
+            }
+            // The solution to the previous task has reached this goal too.
+            (Verdict::Failed { .. }, Ok(())) if watch.statements_begun == start.len() + 1 => {
+                return Judgement::Reached(0);
+            }
+            _ if steps.is_empty() => "nothing was done".to_owned(),
             (_, Err(unmet)) => unmet.in_task(run.view()),
             (verdict, Ok(())) => format!("{verdict:?}"),
         })
     }
+}
 
-    /// Whether the exercise gives a request this name, which a hand-in must then not reuse.
-    fn uses_name(&self, name: Option<&Name>) -> bool {
-        let before_goal = &self.play.statements[..self.goal];
-        name.is_some() && before_goal.iter().any(|statement| statement.what.name() == name)
+/// The judgement of a whole hand-in: that of its first part that fails, or else the sum of all actions.
+fn overall(judgements: Vec<Judgement>) -> Judgement {
+    let has_several_goals = judgements.len() > 1;
+    let mut action_count = 0;
+    for (judgement, number) in judgements.into_iter().zip(1..) {
+        match judgement {
+            Judgement::Reached(actions) => action_count += actions,
+            Judgement::NotReached(why) if has_several_goals => {
+                return Judgement::NotReached(format!("goal {number}: {why}"));
+            }
+            failure => return failure,
+        }
     }
+    Judgement::Reached(action_count)
+}
+
+fn task_at(play: &Play, goal: usize) -> Task<'_> {
+    task(&play.statements, goal).expect("this is the index of a goal")
+}
+
+/// A task's model solution, as a student would hand it in.
+fn model_steps(play: &Play, goal: usize) -> Vec<Statement> {
+    let step = |statement: &Statement| match &statement.what {
+        Instruction::Solve(step) => Some(Statement { what: (**step).clone(), ..*statement }),
+        _ => None,
+    };
+    play.statements[task_at(play, goal).solution].iter().filter_map(step).collect()
+}
+
+/// The statements that lead from the end of one task to the next goal. Texts and expectations are left out, because they
+/// describe the model solution.
+fn steps_between(play: &Play, previous: usize, goal: usize) -> impl Iterator<Item = &Statement> {
+    use Instruction::{Act, Back, BackTo, Mark, Until};
+    play.statements[task_at(play, previous).solution.end..goal].iter().filter(|statement| {
+        let instruction = statement.what.under(play.setup.rules);
+        matches!(instruction, Some(Act { .. } | Until { .. } | Mark(_) | Back(_) | BackTo(_)))
+    })
+}
+
+/// Whether an instruction refers to the messages, events or step count that earlier steps have left.
+fn depends_on_exact_steps(instruction: &Instruction) -> bool {
+    match instruction {
+        Instruction::Until { condition, .. } => condition.asks_for_event(),
+        Instruction::BackTo(_) | Instruction::Act { action: Action::Message(..), .. } => true,
+        _ => false,
+    }
+}
+
+fn mark_index(hand_in: &Play) -> Option<usize> {
+    hand_in.statements.iter().position(|statement| is_mark(statement, HAND_IN))
 }
 
 fn is_mark(statement: &Statement, name: &str) -> bool {
@@ -310,85 +454,28 @@ fn is_part_of_allowed_action(task: &Task<'_>, action: &Action) -> bool {
 }
 
 pub(crate) fn is_hand_in(play: &Play) -> bool {
-    let statements = &play.statements;
-    statements.iter().any(|statement| is_mark(statement, HAND_IN))
-        && !statements.iter().any(|statement| statement.what.is_goal())
+    mark_index(play).is_some() && goals(&play.statements).next().is_none()
 }
 
-/// Compares two hand-ins by [`Achievement`]. Returns `None` unless both are unedited, by the same student, and for the
-/// exercise in `play`.
-pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option<Ordering> {
+/// Whether the hand-in `old` has a better [`Achievement`] than `new` for any goal. Returns `None` unless both are
+/// unedited, by the same student, and for the exercise in `play`.
+pub(crate) fn has_better_answer(play: &Play, old: &str, new: &str) -> Option<bool> {
     let exercise = Exercise::of(play.clone()).ok()?;
-    let checksum_contexts =
-        [fingerprint(play, exercise.goal), text_without_title(&play.setup, &play.statements)];
+    let fingerprints =
+        (1..=exercise.goals.len()).map(|count| fingerprint(play, &exercise.goals[..count]));
+    let checksum_contexts: Vec<_> =
+        fingerprints.chain([text_without_title(&play.setup, &play.statements)]).collect();
     let parse_if_unedited = |text: &str| {
         let is_unedited = checksum_contexts.iter().any(|context| checksum::matches(text, context));
         if is_unedited { parse_bytes(text.as_bytes()).ok() } else { None }
     };
-    let first = parse_if_unedited(first)?;
-    let second = parse_if_unedited(second)?;
-    if first.title.is_none() || first.title != second.title {
+    let old = parse_if_unedited(old)?;
+    let new = parse_if_unedited(new)?;
+    if old.title.is_none() || old.title != new.title {
         return None;
     }
-    Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
-}
-
-/// Chooses the attempt to hand in, and returns its [`hand_in_text`] and grade. Prefers the newest solved attempt that
-/// passes grading, then the newest solved attempt, then the current attempt, which gets no grade.
-pub(crate) fn best_hand_in(
-    simulation: &Simulation,
-    student: Option<&str>,
-) -> Option<(String, Option<Judgement>)> {
-    let (open, _) = simulation.play()?;
-    let attempt = simulation.attempt()?;
-    let current_text = hand_in_text(simulation, student);
-    if attempt.claims_impossible() {
-        return Some((current_text?, None));
-    }
-    let exercise = Exercise::of(open.play.clone());
-    let solved_texts =
-        simulation.solved_attempts().filter_map(|solved| hand_in_text(&solved, student));
-    let mut first_failure = None;
-    for text in current_text.clone().filter(|_| attempt.is_done()).into_iter().chain(solved_texts) {
-        let judgement = match (&exercise, parse_bytes(text.as_bytes())) {
-            (Ok(exercise), Ok(hand_in)) => exercise.grade(&hand_in).outcome,
-            (Err(reason), _) => Judgement::Unreadable(reason.clone()),
-            (_, Err(error)) => Judgement::Unreadable(error.fault.to_string()),
-        };
-        if matches!(judgement, Judgement::Reached(_)) {
-            return Some((text, Some(judgement)));
-        }
-        first_failure.get_or_insert((text, Some(judgement)));
-    }
-    first_failure.or(current_text.map(|text| (text, None)))
-}
-
-/// Writes the current attempt as a hand-in: the exercise's start, then the student's steps. Returns `None` outside a
-/// task, or if the text exceeds a play's size limit.
-pub(crate) fn hand_in_text(simulation: &Simulation, student: Option<&str>) -> Option<String> {
-    let (open, _) = simulation.play()?;
-    let attempt = simulation.attempt()?;
-    let title = open.play.title.as_deref().unwrap_or(&open.name);
-    let fingerprint = fingerprint(&open.play, attempt.goal());
-    let mut text = format!("# {}\n", checksum::BLANK);
-    text += &header_text(student, Some(&format!("{ABOUT_PREFIX}{title}")), &open.play.setup);
-    let before = open.play.statements[..attempt.goal()].iter().map(statement_text);
-    for line in before.chain([format!("\nnote \"{fingerprint}\"\nmark {HAND_IN}")]) {
-        text += &line;
-        text.push('\n');
-    }
-    let with_notes = false;
-    let instructions = instructions_since(simulation, attempt.start().steps, with_notes).ok()?;
-    // A mark that the student has named `impossible` would count as a claim.
-    let is_claim = |step: &Instruction| *step == Instruction::Mark(IMPOSSIBLE.into());
-    let steps = instructions.into_iter().filter_map(savable).filter(|step| !is_claim(step));
-    // The goal itself is saved as `reset counters`, which is not one of the student's steps.
-    for step in steps.skip_while(|step| *step == Instruction::ResetCounters) {
-        text += &saved_statement(&step);
-        text.push('\n');
-    }
-    if attempt.claims_impossible() {
-        text.extend(["mark ", IMPOSSIBLE, "\n"]);
-    }
-    (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &fingerprint))
+    let old = exercise.achievements(&old);
+    let mut new = exercise.achievements(&new);
+    new.resize_with(old.len(), || Achievement::Unsolved);
+    Some(old.iter().zip(&new).any(|(old, new)| old > new))
 }

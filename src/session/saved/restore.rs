@@ -150,7 +150,10 @@ impl SessionReplay {
             SessionLine::HiddenSetup => self.is_hidden_setup = true,
             SessionLine::ByChaos => simulation.attribute_to_chaos(self.previous_event),
             SessionLine::Focus(focus) => self.focus = Some(focus.to_owned()),
-            SessionLine::Played(position) => simulation.advance_play(position),
+            SessionLine::Played(position) => {
+                simulation.advance_play(position);
+                simulation.record_goal_if_reached();
+            }
             SessionLine::Mark(name) => simulation.mark(name),
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),

@@ -67,7 +67,8 @@ pub struct Task<'p> {
     pub hints: Vec<&'p Arc<str>>,
     /// Whether the student is told what is still missing; `hint off` disables this.
     pub tells_unmet: bool,
-    /// The indexes of the model solution's statements. The range may be empty only if the play ends with this task.
+    /// The indexes of the model solution's statements. The range may be empty only if the play ends with this task, or if
+    /// `reset counters` follows. The play then goes on from the student's own solution.
     pub solution: Range<usize>,
     /// Whether the goal requires a rule to be off, that is, the model solution starts with a `break`.
     pub needs_break: bool,
@@ -101,6 +102,18 @@ pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
         _ => false,
     };
     Some(Task { condition, text, allowed, hints, tells_unmet, solution, needs_break })
+}
+
+/// The indexes of a play's goals.
+pub(crate) fn goals(statements: &[Statement]) -> impl Iterator<Item = usize> {
+    (0..statements.len()).filter(|index| statements[*index].what.is_goal())
+}
+
+/// Whether `statements[index]` directly follows a task without a model solution. Only a student can get past that.
+pub(crate) fn waits_for_student(statements: &[Statement], index: usize) -> bool {
+    let goal = statements[..index].iter().rposition(|statement| !statement.what.describes_goal());
+    goal.and_then(|goal| task(statements, goal)).is_some_and(|task| task.solution == (index..index))
+        && statements[index].what == Instruction::ResetCounters
 }
 
 /// Returns the text of the first `need` below `statements[goal]` whose condition does not hold. It tells the student
@@ -366,8 +379,9 @@ fn rank_in_task(instruction: &Instruction) -> Option<u8> {
 fn check_task(statements: &[Statement], goal: usize) -> Result<(), ParseError> {
     let Some(task) = task(statements, goal) else { return Ok(()) };
     let position = statements[goal].place;
-    let play_continues = task.solution.end < statements.len();
-    if task.solution.is_empty() && play_continues {
+    let next = statements.get(task.solution.end);
+    let needs_solution = next.is_some_and(|next| next.what != Instruction::ResetCounters);
+    if task.solution.is_empty() && needs_solution {
         let message = "a `goal` needs a `solve:` below it, unless the play ends there";
         return Err(ParseError::custom(position, message));
     }

@@ -5,7 +5,7 @@
 use crate::sim::check::Violation;
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, NoEffect, PlanStatus};
 use crate::sim::play::condition::Condition;
-use crate::sim::play::lesson::task;
+use crate::sim::play::lesson::{task, waits_for_student};
 use crate::sim::play::parse::SOLUTION_ADVICE;
 use crate::sim::play::run::Run;
 use crate::sim::play::script::{Failure, Script, ScriptStep};
@@ -165,6 +165,9 @@ impl<'a> PlayRunner<'a> {
     /// it.
     fn run_statements(&mut self, statements: &[Statement]) -> Result<(), StopReason> {
         for (index, statement) in statements.iter().enumerate() {
+            if waits_for_student(statements, index) {
+                break;
+            }
             self.run_statement(statement)?;
             // An exercise may come without a solution.
             if let Some(task) = task(statements, index)

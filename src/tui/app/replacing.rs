@@ -3,7 +3,7 @@
 
 use crate::raft::text::checksum::{self, PICTURE, RECORDING, SLIDES};
 use crate::session::Simulation;
-use crate::session::course::grading::compare_hand_ins;
+use crate::session::course::grading::has_better_answer;
 
 /// Whether `old` is identical to `new`, or both are unedited exports of the same kind.
 ///
@@ -29,9 +29,9 @@ impl Loss {
             return Self::Nothing;
         }
         let Some((open, _)) = simulation.play() else { return Self::OtherFile };
-        match str::from_utf8(old).ok().and_then(|old| compare_hand_ins(&open.play, old, new)) {
-            Some(order) if order.is_gt() => Self::Answer,
-            Some(_) => Self::Nothing,
+        match str::from_utf8(old).ok().and_then(|old| has_better_answer(&open.play, old, new)) {
+            Some(true) => Self::Answer,
+            Some(false) => Self::Nothing,
             None => Self::OtherFile,
         }
     }

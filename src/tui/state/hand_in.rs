@@ -1,19 +1,19 @@
 //! A hand-in between the request to write it and the result.
 
-use crate::session::course::grading::Judgement;
+use crate::session::course::grading::Standing;
 
 /// A hand-in that the event loop is about to write.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct PendingHandIn {
     input: String,
     names: Vec<String>,
-    judgement: Option<Judgement>,
+    standing: Standing,
 }
 
 impl PendingHandIn {
     /// `names` are the files to try, in order. There must be at least one.
-    pub(crate) fn new(input: &str, names: Vec<String>, judgement: Option<Judgement>) -> Self {
-        Self { input: input.to_owned(), names, judgement }
+    pub(crate) fn new(input: &str, names: Vec<String>, standing: Standing) -> Self {
+        Self { input: input.to_owned(), names, standing }
     }
 
     /// What the student has typed.
@@ -21,9 +21,8 @@ impl PendingHandIn {
         &self.input
     }
 
-    /// Its grade, if it holds an attempt that has reached the goal.
-    pub(crate) fn judgement(&self) -> Option<&Judgement> {
-        self.judgement.as_ref()
+    pub(crate) fn standing(&self) -> &Standing {
+        &self.standing
     }
 
     pub(crate) fn preferred_name(&self) -> &str {

@@ -9,6 +9,7 @@ mod playthrough;
 mod practice;
 mod questions;
 mod results;
+mod several_goals;
 mod solutions;
 mod task_conditions;
 mod tasks;

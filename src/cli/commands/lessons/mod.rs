@@ -243,8 +243,9 @@ pub(super) fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
 fn print_texts(open_play: OpenPlay, out: &mut Output) {
     let mut simulation = Simulation::open(open_play);
     let mut number = 0;
-    while let Some(next) = simulation.next_of_play().cloned() {
-        simulation.begin_next_of_play();
+    while let Some(next) = simulation.next_of_play().cloned()
+        && simulation.begin_next_of_play()
+    {
         simulation.run_until_idle();
         let Some((open_play, statements_done)) = simulation.play() else { return };
         let statements = &open_play.play.statements;

@@ -4,12 +4,11 @@
 //! limits. So it also has a note with the task's [`fingerprint`]. Hand-ins from versions up to 0.1.9 have no
 //! fingerprint, and are recognised by their checksum, title and start.
 
-use super::{Exercise, is_step};
+use super::{Exercise, is_step, steps_between, task_at};
 use crate::raft::node::Behaviour;
 use crate::raft::text::checksum;
 use crate::sim::cluster::Setup;
 use crate::sim::play::Play;
-use crate::sim::play::lesson::task;
 use crate::sim::play::print::{condition_text, header_text, statement_text, with_raw_characters};
 use crate::sim::play::statement::{Instruction, Statement};
 
@@ -31,11 +30,13 @@ pub(super) enum Origin {
 
 impl Exercise {
     /// Identifies the exercise that a hand-in was made for. If that is another exercise, also returns a remark that
-    /// names it. `mark_index` is the index of the statement `mark hand-in`.
+    /// names it. `mark_index` is the index of the statement `mark hand-in`, and `part_count` the number of goals that
+    /// the hand-in covers.
     pub(super) fn origin(
         &self,
         hand_in: &Play,
         mark_index: usize,
+        part_count: usize,
         text: &str,
     ) -> (Origin, Option<String>) {
         let title = hand_in.about.as_deref().and_then(|about| about.strip_prefix(ABOUT_PREFIX));
@@ -43,7 +44,7 @@ impl Exercise {
         let last_text = hand_in.statements[..mark_index].last().and_then(|last| last.what.words());
         let origin = match last_text {
             Some(note) if note.starts_with(FINGERPRINT_PREFIX) => {
-                if **note == fingerprint(&self.play, self.goal) {
+                if **note == fingerprint(&self.play, &self.goals[..part_count]) {
                     Origin::ThisExercise
                 } else if has_other_title {
                     Origin::OtherExercise
@@ -76,7 +77,7 @@ impl Exercise {
 
     /// Whether the hand-in has the same setup and opening steps as the exercise.
     pub(super) fn begins_like(&self, hand_in: &Play, mark_index: usize) -> bool {
-        start_text(hand_in, mark_index) == start_text(&self.play, self.goal)
+        start_text(hand_in, mark_index) == start_text(&self.play, self.goals[0])
     }
 
     fn hand_out_text(&self) -> String {
@@ -86,10 +87,15 @@ impl Exercise {
     }
 }
 
-/// The text of a note that identifies a task. It has a hash of all that affects grades: start, goal and limits.
-pub(super) fn fingerprint(play: &Play, goal: usize) -> String {
-    let mut lines = vec![start_text(play, goal)];
-    if let Some(task) = task(&play.statements, goal) {
+/// The text of a note that identifies the first tasks of a play. It has a hash of all that affects grades: their starts,
+/// goals and limits.
+pub(super) fn fingerprint(play: &Play, goals: &[usize]) -> String {
+    let mut lines = vec![start_text(play, goals[0])];
+    for (number, &goal) in goals.iter().enumerate() {
+        if let Some(&previous) = goals[..number].last() {
+            lines.extend(steps_between(play, previous, goal).map(statement_text));
+        }
+        let task = task_at(play, goal);
         let mut allowed = task.allowed;
         allowed.sort_by_key(|allowed| &allowed.beginning);
         lines.push(with_raw_characters(&condition_text(task.condition)));

@@ -1,8 +1,8 @@
 //! Carries out a student's commands in a lesson: guess, ask for a hint, call a task impossible, return to a question.
 
-use super::Guesses;
 use super::questions::Quiz;
 use super::tasks::{Attempt, ClaimVerdict, count_actions};
+use super::{Guesses, Solution};
 use crate::session::{Page, SearchResult, Simulation};
 use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
@@ -18,6 +18,16 @@ impl Simulation {
     /// The student's attempt at the current task; `None` outside a task.
     pub(crate) fn attempt(&self) -> Option<Attempt<'_>> {
         Attempt::current(self.narrator(), &self.student)
+    }
+
+    pub(in crate::session) fn is_in_task_with_solution(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.has_solution())
+    }
+
+    /// Whether the play has gone on from the student's own solution to a task.
+    pub(in crate::session) fn follows_own_solution(&self) -> bool {
+        let statements = self.story.statements();
+        (0..self.story.position()).any(|index| lesson::waits_for_student(statements, index))
     }
 
     /// Records a guess at a question. `choice` is zero-based. Returns `false` if the question has no such choice.
@@ -102,18 +112,27 @@ impl Simulation {
     /// If the goal has just been reached for the first time on this path, records that and returns `true`. Called after
     /// every step.
     pub(in crate::session) fn record_goal_if_reached(&mut self) -> bool {
-        let is_reached =
-            self.attempt().is_some_and(|attempt| !attempt.is_done() && attempt.is_at_goal());
-        if is_reached {
-            self.student.goal_moments.push(self.history.here());
-            self.student.claim.take_if(|(_, claim)| matches!(claim, ClaimVerdict::Wrong(_)));
-        }
-        is_reached
+        let attempt = self.attempt().filter(|attempt| !attempt.is_done() && attempt.is_at_goal());
+        let Some(mut success) = attempt.map(|attempt| attempt.steps_so_far()) else { return false };
+        success.last.is_solved = true;
+        self.student.successes.push(success);
+        self.student.claims.retain(|_, claim| !matches!(claim, ClaimVerdict::Wrong(_)));
+        true
     }
 
-    /// If the student's solution differs from the model, tries to show the play's next text without switching to the
-    /// model's cluster. That requires the `expect`s around the text to hold now. Returns whether the text is shown.
+    /// Tries to show the play's next text without switching to the model solution's cluster, and returns whether it does.
+    ///
+    /// If the student's solution differs from the model, the `expect`s around the text must hold now. If there is no
+    /// model, the play runs on to its next goal.
     pub(crate) fn show_text_over_own_solution(&mut self) -> bool {
+        if let Some(attempt) = self.attempt().filter(|it| it.is_done() && !it.has_solution()) {
+            let end = attempt.task.solution.end;
+            let next_goal = lesson::goals(self.story.statements()).find(|goal| *goal > end);
+            let Some(next_goal) = next_goal else { return false };
+            self.stop();
+            (end..=next_goal).for_each(|index| self.queue_statement_of_play(index));
+            return true;
+        }
         let text = self.attempt().and_then(|attempt| {
             attempt.valid_text_after_task().filter(|_| attempt.differs_from_solution())
         });
@@ -121,19 +140,16 @@ impl Simulation {
         text.is_some()
     }
 
-    /// Returns a copy of the session for each time that the current task was solved, newest first. Each copy is at the
-    /// end of the action that reached the goal, because a partial `settle` would be saved and counted as many actions.
-    pub(in crate::session) fn solved_attempts(&self) -> impl Iterator<Item = Self> {
-        self.student.goal_moments.iter().rev().filter_map(|moment| {
-            let mut copy = self.clone();
-            copy.go_to(*moment).ok()?;
-            let solved = copy.attempt()?;
-            if solved.goal() != self.attempt()?.goal() || !solved.is_at_goal() {
-                return None;
-            }
-            let steps = self.history.tree().before(*moment)?.end;
-            copy.go_to(Moment { steps, ..*moment }).ok()?;
-            Some(copy)
+    /// Each time that a task was solved, newest first. Each ends with the action that reached the goal, because a partial
+    /// `settle` would be saved and counted as many actions.
+    pub(in crate::session) fn solutions(&self) -> impl Iterator<Item = Solution> {
+        self.student.successes.iter().rev().cloned().map(|mut solution| {
+            let end = &mut solution.last.end;
+            *end = Moment {
+                steps: self.history.tree().before(*end).map_or(end.steps, |action| action.end),
+                ..*end
+            };
+            solution
         })
     }
 
@@ -147,11 +163,11 @@ impl Simulation {
         let task = attempt.task;
         if task.solution.is_empty() {
             self.back_to_play()?;
-            self.student.claim = Some((goal, ClaimVerdict::Noted));
+            self.student.claims.insert(goal, ClaimVerdict::Noted);
             return Ok(None);
         }
         if !task.needs_break {
-            self.student.claim = Some((goal, ClaimVerdict::Wrong(actions)));
+            self.student.claims.insert(goal, ClaimVerdict::Wrong(actions));
             return Ok(Some(actions));
         }
         let condition = task.condition.clone();
@@ -166,14 +182,15 @@ impl Simulation {
         let mut copy = self.clone();
         copy.claim_impossible()?;
         copy.run_until_idle();
-        self.student.claim = copy.student.claim;
+        self.student.claims = copy.student.claims;
         Ok(())
     }
 
     /// Judges the "impossible" claim by the result of the search for the goal.
     pub(in crate::session) fn judge_claim(&mut self, result: &SearchResult) {
         if let Some(attempt) = self.attempt() {
-            self.student.claim = Some((attempt.goal(), attempt.verdict_from(result)));
+            let (goal, verdict) = (attempt.goal(), attempt.verdict_from(result));
+            self.student.claims.insert(goal, verdict);
         }
     }
 }

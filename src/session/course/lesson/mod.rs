@@ -26,13 +26,30 @@ pub struct Student {
     reply_read: Option<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,
-    /// The moments at which a goal was reached, on any branch.
-    goal_moments: Vec<Moment>,
+    /// Each time that a goal was reached, on any branch, oldest first.
+    successes: Vec<Solution>,
     /// Set when the text after a task is shown with the student's cluster instead of the model solution's: the text's
     /// index, and the moment at which it was shown.
     text_after_task: Option<(usize, Moment)>,
-    /// The index of a goal that the student called impossible, and the verdict.
-    claim: Option<(usize, ClaimVerdict)>,
+    /// The verdict on each goal that the student called impossible, by its index.
+    claims: BTreeMap<usize, ClaimVerdict>,
+}
+
+/// A student's steps in one task.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::session) struct TaskSteps {
+    pub(in crate::session) goal: usize,
+    /// The step count at which the task began, on the path to `end`.
+    pub(in crate::session) start: u64,
+    pub(in crate::session) end: Moment,
+    pub(in crate::session) is_solved: bool,
+}
+
+/// A student's steps in a task, with those in the earlier tasks that it continues from.
+#[derive(Clone, Debug)]
+pub(in crate::session) struct Solution {
+    pub(in crate::session) earlier: Vec<TaskSteps>,
+    pub(in crate::session) last: TaskSteps,
 }
 
 /// A student's zero-based choices at one question.
@@ -63,8 +80,11 @@ impl Student {
     }
 
     fn claim_about(&self, goal: usize) -> Option<&ClaimVerdict> {
-        let (claimed_goal, verdict) = self.claim.as_ref()?;
-        (*claimed_goal == goal).then_some(verdict)
+        self.claims.get(&goal)
+    }
+
+    pub(in crate::session) fn has_claimed_rightly(&self, goal: usize) -> bool {
+        matches!(self.claim_about(goal), Some(ClaimVerdict::Right { .. }))
     }
 
     /// The index of the text after a task, while that text is shown with the student's own cluster.

@@ -3,7 +3,7 @@
 //! A task begins at a `goal` statement, and lasts until the play continues or the student goes back before that
 //! statement. The student's actions are ordinary actions, and each attempt is a branch of the history.
 
-use super::Student;
+use super::{Solution, Student, TaskSteps};
 use crate::raft::node::RuleName;
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::MessageNumber;
@@ -100,14 +100,36 @@ impl<'a> Attempt<'a> {
         !self.task.solution.is_empty()
     }
 
-    /// Whether this is the task that a hand-in is graded on, the first of its play.
-    pub(crate) fn is_graded(&self) -> bool {
-        !self.story.statements()[..self.goal].iter().any(|statement| statement.what.is_goal())
+    /// The student's steps up to now.
+    pub(in crate::session) fn steps_so_far(&self) -> Solution {
+        let statements = self.story.statements();
+        let own_solution = |goal| {
+            let task = lesson::task(statements, goal).filter(|task| task.solution.is_empty())?;
+            // The `reset counters` after the task takes one step.
+            let after = self.story.moment_after(task.solution.end);
+            let end = Moment { steps: after.steps - 1, ..after };
+            let start = self.story.moment_after(goal).steps;
+            Some(TaskSteps { goal, start, end, is_solved: true })
+        };
+        Solution {
+            earlier: lesson::goals(&statements[..self.goal]).filter_map(own_solution).collect(),
+            last: TaskSteps {
+                goal: self.goal,
+                start: self.start().steps,
+                end: self.history.here(),
+                is_solved: self.is_done(),
+            },
+        }
     }
 
     /// Whether the goal was reached on this path, even if it no longer holds.
     pub(crate) fn is_done(&self) -> bool {
         self.moment_of_success().is_some()
+    }
+
+    /// Whether the goal was reached, but not on the way to this moment.
+    pub(crate) fn is_done_elsewhere(&self) -> bool {
+        !self.is_done() && self.student.successes.iter().any(|it| it.last.goal == self.goal)
     }
 
     pub(crate) fn is_last_task(&self) -> bool {
@@ -295,9 +317,9 @@ impl<'a> Attempt<'a> {
     /// The moment on this path at which the goal was reached.
     fn moment_of_success(&self) -> Option<Moment> {
         let from = self.start();
-        let is_in_this_attempt =
-            |moment: &&Moment| moment.steps >= from.steps && self.history.has_passed(**moment);
-        self.student.goal_moments.iter().find(is_in_this_attempt).copied()
+        let successes = self.student.successes.iter().map(|success| success.last);
+        let mut moments = successes.filter(|steps| steps.goal == self.goal).map(|steps| steps.end);
+        moments.find(|moment| moment.steps >= from.steps && self.history.has_passed(*moment))
     }
 
     /// The verdict on the student's "impossible" claim. Returns `None` once the student has changed the cluster.
@@ -311,7 +333,7 @@ impl<'a> Attempt<'a> {
     }
 
     fn has_claimed_rightly(&self) -> bool {
-        matches!(self.student.claim_about(self.goal), Some(ClaimVerdict::Right { .. }))
+        self.student.has_claimed_rightly(self.goal)
     }
 
     /// The rule that the student was told to switch off, after rightly calling the task impossible.

@@ -3,8 +3,7 @@
 //! The prompt accepts the student's name or a file name. If the file named after the student holds other work, the next
 //! free name is used. [`crate::session::course::grading`] produces the contents.
 
-use crate::session::TaskState;
-use crate::session::course::grading::{Judgement, best_hand_in};
+use crate::session::course::grading::{Judgement, Standing, best_hand_in, has_solved_task};
 use crate::tui::parsers::file_name::{self, PLAY_EXTENSION, is_file_name, slug};
 use crate::tui::parsers::path;
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
@@ -18,9 +17,12 @@ const TITLE_CHARS_MAX: usize = 40;
 /// Extensions that students try for their homework, and that would otherwise be taken for part of their name.
 const DOCUMENT_EXTENSIONS: [&str; 6] = [".txt", ".md", ".doc", ".docx", ".pdf", ".zip"];
 
-/// Whether saving now writes a hand-in, and not the run.
+/// Whether saving now writes a hand-in, and not the run. On the play's pages around a solved task, the run has none of
+/// the student's steps.
 pub(crate) fn is_expected(app: &App) -> bool {
-    app.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
+    let simulation = &app.simulation;
+    simulation.attempt().is_some()
+        || (simulation.narrator().is_in_play() && has_solved_task(simulation))
 }
 
 /// The preview for a save prompt: which file Enter would write, or why the input is refused.
@@ -82,27 +84,37 @@ pub(crate) fn save(app: &mut App, input: &str) -> Result<(), String> {
         input.clone_into(&mut app.ui.preferences.student);
     }
     let student = Some(app.ui.preferences.student.as_str()).filter(|name| !name.is_empty());
-    let (text, judgement) = best_hand_in(&app.simulation, student)
+    let (text, standing) = best_hand_in(&app.simulation, student)
         .ok_or("this is too long for a hand-in: R begins the task again")?;
     let confirmed = file_to_overwrite(app, &names);
     let name = confirmed.unwrap_or(&names[0]).clone();
     app.send_loop_request(LoopRequest::Save { name, text, over: confirmed.is_some() });
-    app.ui.hand_in = Some(PendingHandIn::new(input, names, judgement));
+    app.ui.hand_in = Some(PendingHandIn::new(input, names, standing));
     Ok(())
 }
 
 /// Tells the student what the saved hand-in holds, and warns if its solution will not be accepted.
 pub(crate) fn report(app: &mut App, name: &str, hand_in: &PendingHandIn) {
-    let Some(attempt) = app.simulation.attempt() else { return };
-    let summary = match (hand_in.judgement(), &attempt.state()) {
-        (Some(Judgement::Reached(actions)), Some(TaskState::Done { .. }))
-        | (None, Some(TaskState::Done { actions, .. })) => {
-            format!("goal reached, {}", words::actions(*actions))
-        }
-        (Some(Judgement::Reached(_)), _) => {
+    let is_earlier = app.simulation.attempt().is_some_and(|attempt| attempt.is_done_elsewhere());
+    let summary = match *hand_in.standing() {
+        Standing::Reached { goals: 1, .. } if is_earlier => {
             "your earlier attempt, which reached the goal".to_owned()
         }
-        (Some(failure), _) => {
+        Standing::Reached { actions, goals: 1 } => {
+            format!("goal reached, {}", words::actions(actions))
+        }
+        Standing::Reached { actions, goals } => {
+            format!("{goals} of {goals} goals reached, {}", words::actions(actions))
+        }
+        Standing::Unfinished { goals: 1, .. } => "the goal is not reached yet".to_owned(),
+        Standing::Unfinished { reached, goals } if is_earlier => {
+            format!("your earlier attempt, which reached {reached} of {goals} goals")
+        }
+        Standing::Unfinished { reached, goals } => {
+            format!("only {reached} of {goals} goals reached so far")
+        }
+        Standing::Claim => "you say that it cannot be done".to_owned(),
+        Standing::Rejected(ref failure) => {
             let why = match failure {
                 Judgement::NotAllowed(step) => format!("`{step}` is not allowed"),
                 _ => failure.to_string(),
@@ -110,8 +122,6 @@ pub(crate) fn report(app: &mut App, name: &str, hand_in: &PendingHandIn) {
             app.ui.warn(format!("saved {name}, but it will not pass: {why}; R begins again"));
             return;
         }
-        (None, _) if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
-        (None, _) => "the goal is not reached yet".to_owned(),
     };
     let preferred_name = hand_in.preferred_name();
     let remark = match app.ui.preferences.student.as_str() {
