@@ -207,3 +207,66 @@ fn a_slide_has_no_dots_for_routine_heartbeats() {
     assert!(!with_text(&slides, "Look.").shows("•"));
     assert!(with_text(&slides, "A heartbeat.").shows("↓"));
 }
+
+#[test]
+fn the_table_tells_deleted_entries_from_those_that_have_their_indexes_now() {
+    let slides = slides(&html(&["figure-7"]));
+    let rows = &slides.last().expect("it has slides").rows;
+    assert!(
+        rows[3][3].ends_with("no-op; deleted its old #11 from term 6; committed up to #11"),
+        "{rows:?}"
+    );
+    assert!(rows[4][3].contains("deleted its old #11-12 from term 7; committed"), "{rows:?}");
+}
+
+#[test]
+fn the_text_has_the_stores_and_the_faults_of_the_network() {
+    let slides = slides_of(
+        "cluster 5; elect s1; settle; note \"Empty\"; submit set x 1; tick 5; partition s1 s2 s3 | s4 s5; submit set x 2; \
+        submit set y 3; tick 5; cut s2->s3; crash s5; note \"Here\"; be s4; note \"Alone\"",
+    );
+    assert!(with_text(&slides, "Empty").facts.is_empty());
+    assert_eq!(
+        with_text(&slides, "Here").facts,
+        [
+            "Store of s1, s2 and s3: x=2, y=3",
+            "Store of s4: x=1, no y",
+            "The network is split: s1, s2 and s3; s4 and s5.",
+            "Messages from s2 to s3 are lost.",
+        ]
+    );
+    assert_eq!(with_text(&slides, "Alone").facts, ["Store of s4: x=1"]);
+}
+
+#[test]
+fn the_text_says_which_choices_were_wrong_once_the_answer_is_shown() {
+    let play =
+        "ask \"Who?\" | \"Ann\" \"Never.\" | *\"Bob\" | \"Cy\" \"Hardly.\"\nanswer \"Surely.\"";
+    let slides = slides(&html_of_file(play, &[]));
+    assert!(!slides[1].text.contains("wrong"), "{}", slides[1].text);
+    for words in ["B  ✓ Surely.", "A (wrong) Ann", "C (wrong) Cy"] {
+        assert!(slides[2].text.contains(words), "{}", slides[2].text);
+    }
+}
+
+#[test]
+fn a_sentence_from_the_right_stays_whole_around_a_command() {
+    let command = "&#x2066;x=5&#x2069;";
+    for (note, expected) in [
+        ("הלקוח כותב x=5 ומחכה", format!("הלקוח כותב {command} ומחכה")),
+        ("הלקוח כותב `x=5` ומחכה", format!("הלקוח כותב {command} ומחכה")),
+        ("x=5 נשמר (x=5).", format!("{command} נשמר ({command}).")),
+        ("يكتب العميل x=5، ثم ينتظر", format!("يكتب العميل {command}، ثم ينتظر")),
+        ("ב-x=5 יש ערך", format!("ב-{command} יש ערך")),
+        ("שלח AppendEntries אל s2", "שלח AppendEntries אל s2".to_owned()),
+    ] {
+        let html = html_of_file(&format!("note \"{note}\""), &[]);
+        let in_text = format!("&#x2067;{expected}&#x2069;");
+        let in_picture = in_text.replace('&', "%26").replace('#', "%23");
+        assert!(html.contains(&in_text) && html.contains(&in_picture), "{note}");
+    }
+    for english in ["The key שלום is set", "x=שלום עולם", "שם פרטי=דוד לוי"]
+    {
+        assert!(!html_of_file(&format!("note \"{english}\""), &[]).contains("x2067"), "{english}");
+    }
+}

@@ -21,6 +21,8 @@ pub(super) struct Slide {
     pub(super) text: String,
     /// The cells of each server's row. The lines of a cell are joined by semicolons.
     pub(super) rows: Vec<Vec<String>>,
+    /// The list below the table.
+    pub(super) facts: Vec<String>,
     /// The picture's texts, without spaces.
     pub(super) drawn: String,
 }
@@ -54,6 +56,7 @@ pub(super) fn slides(html: &str) -> Vec<Slide> {
             heading: without_tags(&between(text, "<h", "</h")[0][2..]),
             text: without_tags(&between(text, "<p>", "</p>").join(" ")),
             rows: between(text, "<tr>", "</tr>").into_iter().skip(1).map(cells).collect(),
+            facts: between(text, "<li>", "</li>").into_iter().map(without_tags).collect(),
             drawn: between(picture, "%3E", "%3C").concat().replace(' ', ""),
         })
     };
@@ -87,7 +90,7 @@ fn assert_is_readable(html: &str, source: &str) {
     let slides = slides(html);
     assert!(slides.len() > 1);
     for slide in &slides {
-        let Slide { id, heading, text, rows, drawn } = slide;
+        let Slide { id, heading, text, rows, drawn, .. } = slide;
         assert!(!text.is_empty() && !rows.is_empty(), "{slide:?}");
         assert!(slide.shows(heading), "{slide:?}");
         assert!(id == "0" || heading.starts_with(&format!("{id} of ")), "{slide:?}");

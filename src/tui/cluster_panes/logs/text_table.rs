@@ -1,14 +1,18 @@
-//! The table of servers in words, for a slide's reader who cannot use its picture.
+//! The servers, their stores and the network in words, for a slide's reader who cannot use its picture.
 
 use super::entry_text::cell_text;
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::logs::joined;
 use crate::tui::cluster_panes::role;
+use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
 use crate::tui::view_model::{View, words};
 
 /// The most entries of one log that are listed.
 const ENTRIES_MAX: u64 = 30;
+/// The most keys of a store that are listed.
+const KEYS_MAX: usize = 12;
 /// Commands with more columns are shortened.
 const COMMAND_WIDTH: u16 = 60;
 
@@ -19,6 +23,57 @@ pub(crate) fn rows(view: &View<'_>) -> Vec<[Vec<String>; 4]> {
         [vec![node.id().to_string()], role_lines(view, node), vec![term], log_lines(view, node)]
     };
     view.seen_nodes().map(row).collect()
+}
+
+/// A sentence for each group of servers with equal stores, and for each fault of the network.
+pub(crate) fn facts(view: &View<'_>) -> Vec<String> {
+    let mut facts = store_lines(view);
+    // A single server does not know which links are cut.
+    if view.shows().viewpoint.is_some() {
+        return facts;
+    }
+    let groups = view.facts.reach.apart();
+    if groups.len() > 1 {
+        let names: Vec<_> = groups.iter().map(|group| joined(*group)).collect();
+        facts.push(format!("The network is split: {}.", names.join("; ")));
+    }
+    for group in groups {
+        for from in group.iter() {
+            let is_cut = |to: &NodeId| from != *to && view.cluster.network().is_cut(from, *to);
+            let unreached: NodeSet = group.iter().filter(is_cut).collect();
+            if !unreached.is_empty() {
+                facts.push(format!("Messages from {from} to {} are lost.", joined(unreached)));
+            }
+        }
+    }
+    facts
+}
+
+fn store_lines(view: &View<'_>) -> Vec<String> {
+    let mut keys = Keys::of(view).map_or_else(Vec::new, |keys| keys_by_importance(view, &keys));
+    if keys.is_empty() {
+        return Vec::new();
+    }
+    let rest = if keys.len() > KEYS_MAX { "; other keys are not listed" } else { "" };
+    keys.truncate(KEYS_MAX);
+    keys.sort_unstable();
+    let text = |bytes| words::clipped(bytes, usize::from(COMMAND_WIDTH));
+    let contents = |node: NodeView<'_>| {
+        let pairs = keys.iter().map(|key| match node.store().get(key) {
+            Some(entry) => format!(
+                "{}={}",
+                text(key),
+                words::clipped(&entry.value, usize::from(COMMAND_WIDTH))
+            ),
+            None => format!("no {}", text(key)),
+        });
+        (pairs.collect::<Vec<_>>().join(", "), node.id())
+    };
+    let groups = words::group_servers(view.seen_nodes().filter(|node| node.is_up()).map(contents));
+    groups
+        .iter()
+        .map(|(pairs, servers)| format!("Store of {}: {pairs}{rest}", joined(*servers)))
+        .collect()
 }
 
 fn role_lines(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
@@ -48,13 +103,22 @@ fn log_lines(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
     if lines.is_empty() {
         lines.push("empty".to_owned());
     }
+    // Other entries may have these indexes by now, so name the terms.
+    if let Some(deletion) = view.deletion(node) {
+        let (first, last) = (deletion.first.term, deletion.removal.entries.last().term);
+        let terms = if first == last {
+            format!("term {first}")
+        } else {
+            format!("terms {first} to {last}")
+        };
+        lines.push(format!("{} its old {} from {terms}", deletion.verb(), deletion.described()));
+    }
     if node.is_up() && node.commit_index() > Index::ZERO {
         lines.push(format!("committed up to #{}", node.commit_index()));
     }
     let conflict = entries.iter().find(|entry| view.facts.conflicts_up_to(node, **entry));
     let conflict = conflict.filter(|_| view.shows().conflict_marks);
     lines.extend(conflict.map(|entry| format!("conflict at #{}", entry.index)));
-    lines.extend(view.deletion(node).map(|it| format!("{} {}", it.verb(), it.described())));
     lines
 }
 

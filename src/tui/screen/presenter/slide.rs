@@ -3,8 +3,9 @@
 use super::code_spans;
 use super::text::text_lines;
 use crate::raft::text::join_with;
-use crate::session::Simulation;
 use crate::session::slide_show::SlideKind;
+use crate::session::{Page, Simulation};
+use crate::sim::play::statement::ANSWER_LETTERS;
 use crate::tui::cluster_panes::logs::text_table;
 use crate::tui::parsers::file_name;
 use crate::tui::screen::reading_column::presenter_lines;
@@ -37,8 +38,22 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<Slide> {
     if drawn.is_headline_cut || cells(wrapped.len()) > drawn.text_area.height {
         return None;
     }
-    let paragraphs = unwrapped(view, page, drawn.text_area, &wrapped).unwrap_or(wrapped);
-    Some(Slide { frame, counter: page.counter.clone(), paragraphs, table: text_table::rows(view) })
+    let mut paragraphs = unwrapped(view, page, drawn.text_area, &wrapped).unwrap_or(wrapped);
+    mark_wrong_answers(view, &mut paragraphs);
+    let (table, facts) = (text_table::rows(view), text_table::facts(view));
+    Some(Slide { frame, counter: page.counter.clone(), paragraphs, table, facts })
+}
+
+/// The picture shows by its colours which answers were wrong, so the text must say it.
+fn mark_wrong_answers(view: &View<'_>, paragraphs: &mut [Line<'static>]) {
+    let Some(Page::Text(position)) = view.simulation.page() else { return };
+    let Some(question) = view.simulation.quiz().question_answered_by(position) else { return };
+    for letter in ANSWER_LETTERS.into_iter().filter(|it| *it != ANSWER_LETTERS[question.right]) {
+        let first_spans = paragraphs.iter_mut().filter_map(|line| line.spans.first_mut());
+        for span in first_spans.filter(|span| span.content == format!(" {letter} ")) {
+            span.content.to_mut().push_str("(wrong)");
+        }
+    }
 }
 
 /// The same text as `wrapped`, with one line for each paragraph. A text may have a longer form that is chosen if it

@@ -25,6 +25,8 @@ pub(crate) struct Slide {
     pub(crate) paragraphs: Vec<Line<'static>>,
     /// The lines in each server's cells: its name, role, term and log.
     pub(crate) table: Vec<[Vec<String>; 4]>,
+    /// What else the picture shows, such as the stores and the state of the network.
+    pub(crate) facts: Vec<String>,
 }
 
 pub(crate) struct Deck {
@@ -66,7 +68,7 @@ impl Deck {
 
 /// The picture is an image, because inline SVGs would share their colour classes.
 fn section(slide: Slide, colors: DefaultColors) -> String {
-    let Slide { frame, counter, paragraphs, table } = slide;
+    let Slide { frame, counter, paragraphs, table, facts } = slide;
     let mut paragraphs = paragraphs.iter().filter(|line| line.width() > 0).map(paragraph);
     let (id, mut text) = match &counter {
         Some((number, count)) => (number.as_str(), format!("<h2>{number} of {count}</h2>")),
@@ -74,12 +76,18 @@ fn section(slide: Slide, colors: DefaultColors) -> String {
     };
     text.extend(paragraphs.map(|paragraph| format!("<p>{paragraph}</p>")));
     let rows: String = table.into_iter().map(table_row).collect();
+    let items: Vec<_> = facts.iter().map(|it| bidi::xml_commands(it)).collect();
+    let list = if items.is_empty() {
+        String::new()
+    } else {
+        format!("<ul><li>{}</li></ul>", items.join("</li><li>"))
+    };
     let is_styled = false;
     let headline = print::line(&frame, 0, is_styled);
     let headline = xml_text(&headline.split_whitespace().collect::<Vec<_>>().join(" "));
     let url = data_url(&svg(&[Picture { frame, tenths: 0 }], colors));
     format!(
-        "<section id=\"{id}\"><div>{text}<table>{TABLE_HEAD}{rows}</table></div>\
+        "<section id=\"{id}\"><div>{text}<table>{TABLE_HEAD}{rows}</table>{list}</div>\
          <img alt=\"{headline}\" src='{url}'></section>\n"
     )
 }
@@ -92,8 +100,9 @@ fn paragraph(line: &Line<'_>) -> String {
 }
 
 fn table_row(cells: [Vec<String>; 4]) -> String {
-    let [server, role, term, log] = cells
-        .map(|lines| lines.iter().map(|it| bidi::xml_phrase(it)).collect::<Vec<_>>().join("<br>"));
+    let [server, role, term, log] = cells.map(|lines| {
+        lines.iter().map(|it| bidi::xml_commands(it)).collect::<Vec<_>>().join("<br>")
+    });
     format!("<tr><th scope=\"row\">{server}</th><td>{role}</td><td>{term}</td><td>{log}</td></tr>")
 }
 

@@ -4,7 +4,8 @@ const MOVES = {
   ArrowRight: 1, ArrowDown: 1, PageDown: 1, ' ': 1, n: 1, End: Infinity,
   ArrowLeft: -1, ArrowUp: -1, PageUp: -1, N: -1, Home: -Infinity,
 };
-const SCROLLING_KEYS = ['ArrowDown', 'ArrowUp', 'PageDown', 'PageUp', ' '];
+// Clickers send PageDown and PageUp, so those always turn the slide.
+const SCROLLING_KEYS = ['ArrowDown', 'ArrowUp', ' '];
 const SWIPE_PIXELS_MIN = 50;
 let current, touchStart;
 

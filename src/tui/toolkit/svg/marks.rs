@@ -75,7 +75,7 @@ pub(super) fn of_frame(frame: &Buffer, defaults: DefaultColors) -> Vec<Mark> {
         let mut row_marks = RowMarks::default();
         let y = MARGIN + u32::from(row) * CELL_HEIGHT;
         let mut x = MARGIN;
-        for phrase in cells(frame, row).chunk_by(|left, right| is_same_phrase(left, right)) {
+        for phrase in cells_with_whole_sentences(frame, row).chunk_by(is_same_phrase) {
             let is_shaped = phrase.iter().any(|cell| cell.symbol().contains(bidi::needs_shaping));
             row_marks.is_text_open &= !is_shaped && !row_marks.is_in_shaped_phrase;
             row_marks.is_in_shaped_phrase = is_shaped;
@@ -89,6 +89,33 @@ pub(super) fn of_frame(frame: &Buffer, defaults: DefaultColors) -> Vec<Mark> {
         marks.extend(row_marks.texts.into_iter().filter_map(trimmed));
     }
     marks
+}
+
+/// The cells of a row, with one style for each sentence that runs from the right. Phrases are placed from the left, so a
+/// bold or underlined word would make the rest of such a sentence change places.
+fn cells_with_whole_sentences(frame: &Buffer, row: u16) -> Vec<Cell> {
+    let mut cells: Vec<_> = cells(frame, row).into_iter().cloned().collect();
+    let is_text = |cell: &Cell| cell.symbol().chars().next().and_then(rectangles_of).is_none();
+    let is_same_sentence = |left: &Cell, right: &Cell| {
+        left.bg == right.bg
+            && is_text(left)
+            && is_text(right)
+            && (left.symbol(), right.symbol()) != (" ", " ")
+    };
+    if !cells.iter().any(|cell| cell.symbol().contains(bidi::needs_shaping)) {
+        return cells;
+    }
+    for sentence in cells.chunk_by_mut(is_same_sentence) {
+        let first_letter = sentence.iter().find(|cell| cell.symbol().contains(bidi::needs_shaping));
+        if let Some((color, modifier)) = first_letter.map(|cell| (cell.fg, cell.modifier))
+            && bidi::runs_from_right(&sentence.iter().map(Cell::symbol).collect::<String>())
+        {
+            for cell in sentence.iter_mut() {
+                (cell.fg, cell.modifier) = (color, modifier);
+            }
+        }
+    }
+    cells
 }
 
 /// A phrase has one style, and ends at a gap of two spaces.
