@@ -371,7 +371,7 @@ pub fn hit_pane(
 
 /// The key that a click presses, in the footer, in the list of senders or in the reading column.
 pub fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
-    panes::key_at(view, &layout.current(view.ui), position)
+    panes::keys_at(view, &layout.current(view.ui), position).first().copied()
 }
 
 pub fn draw_footer(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
@@ -380,7 +380,7 @@ pub fn draw_footer(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 /// The key in the footer that a click presses.
 pub fn hit_footer(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
-    footer::hit(view, &layout.current(view.ui), position)
+    footer::keys_at(view, &layout.current(view.ui), position).first().copied()
 }
 
 pub fn draw_prompt(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {

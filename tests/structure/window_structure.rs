@@ -13,7 +13,7 @@ const APP_METHODS_FOR_FEATURES: [&str; 29] = [
     "act",
     "cancel_work",
     "check_idle",
-    "click_footer",
+    "click_key_hint",
     "close_or_cancel",
     "deliver_with_report",
     "finish_animation",

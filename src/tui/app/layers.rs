@@ -54,7 +54,10 @@ const BOTTOM: Layer = Layer {
     unbound_key: |app, key| app.press_unbound(key).map(|()| Flow::Handled),
     paste: |_, _| Err("to paste, first press : for a command, c for a write, or I for logs".into()),
     click: |app, position| {
-        app.click_pane(position);
+        let has_scrolled = app.click_more_hint(position);
+        if !has_scrolled {
+            app.click_pane(position);
+        }
         Flow::Handled
     },
     wheel: |app, up, position| {

@@ -62,6 +62,7 @@ impl App {
             unsaved_results: Vec::new(),
             now: 0,
             last_key: None,
+            last_click: None,
             stepping_arrow: None,
             layout: Layout::default(),
             request: LoopRequest::Nothing,
@@ -104,6 +105,9 @@ impl App {
         self.track_selected_message();
         // Before the first frame, the layout is empty.
         let is_too_small = self.layout.class == SizeClass::TooSmall && !self.layout.area.is_empty();
+        if matches!(input, Input::Key(_) | Input::Paste(_) | Input::Wheel { .. }) {
+            self.last_click = None;
+        }
         match input {
             Input::Key(key) if is_too_small => self.press_while_too_small(*key),
             Input::Paste(_) | Input::Click { .. } | Input::Wheel { .. } if is_too_small => {}

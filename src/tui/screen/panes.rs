@@ -3,7 +3,7 @@
 //! A session file names the focused pane by the last word of the pane's name, so among the fixed panes that word must
 //! be unique, and must not change.
 
-use super::bars::footer;
+use super::bars::{footer, status_line};
 use super::reading_column;
 use crate::tui::cluster_panes::network::{self, messages};
 use crate::tui::cluster_panes::{details, logs, now, server, states, store, time, why};
@@ -17,7 +17,8 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::wipe;
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::{PaneRow, Target, View, sheet};
+use crate::tui::view_model::sheet::{self, Sheet};
+use crate::tui::view_model::{PaneRow, Target, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use std::borrow::Cow;
@@ -117,7 +118,7 @@ fn draw_edges(view: &View<'_>, layout: &Layout, list: Option<Rect>, buffer: &mut
 
 fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {
     let row = pane_place.pane.row();
-    if let Some(notice) = view.shows().placeholder().filter(|_| !row.stays_at_questions) {
+    if let Some(notice) = placeholder(view, pane_place.pane) {
         let heading = Heading::counting(view.theme, notice);
         let is_focused = false;
         heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
@@ -127,6 +128,11 @@ fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer)
     let is_focused = shows_focus(view.ui, pane_place.pane);
     heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
     (row.draw)(view, pane_place.inner(), buffer);
+}
+
+/// What the heading of a fixed pane says while a question hides the pane's contents.
+fn placeholder(view: &View<'_>, pane: Pane) -> Option<&'static str> {
+    view.shows().placeholder().filter(|_| pane.is_fixed() && !pane.row().stays_at_questions)
 }
 
 /// Whether the heading of a fixed pane is drawn as focused.
@@ -177,28 +183,54 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
         .or_else(|| markers().find(|marker| pane.row().target_at(view, area, *marker) == Some(row)))
 }
 
-/// The key that a click presses, in the footer, in the list of senders, in the reading column or on the store's band.
-pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
-    footer::hit(view, layout, position)
-        .or_else(|| messages::key_at(view, layout, position))
-        .or_else(|| key_in_reading_column(view, layout, position))
-        .or_else(|| {
-            let is_on_band = layout.pane_at(position)?.pane == Pane::StoreBand;
-            (is_on_band && !view.shows_presenter(layout))
-                .then(|| view.keymap.key(BindingId::Stores))
-        })
+/// Whether the status line or a prompt's completions hide the panes at a cell.
+pub(crate) fn is_covered(view: &View<'_>, layout: &Layout, position: Position) -> bool {
+    let has_completions = view.ui.prompt.as_ref().is_some_and(|it| !it.candidates().is_empty());
+    position.y + status_line::extra_height(view.ui, layout.footer.width) >= layout.footer.y
+        || (has_completions && layout.completions.contains(position))
 }
 
-fn key_in_reading_column(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
+/// The keys that a click presses, in the footer or in a pane.
+pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Vec<Key> {
+    // An open prompt would take the keys of the panes for text.
+    if view.is_typing() || is_covered(view, layout, position) {
+        return footer::keys_at(view, layout, position);
+    }
+    if let Some(key) = messages::key_at(view, layout, position) {
+        return vec![key];
+    }
+    if view.shows_presenter(layout) {
+        return Vec::new();
+    }
+    let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
+    if let Some((sheet, area)) = sheet_at(view, layout, position) {
+        return Vec::from_iter(sheet.key_at(view, area, position));
+    }
+    match layout.pane_at(position).map(|placed| placed.pane) {
+        Some(Pane::StoreBand) if !is_in_list => vec![view.keymap.key(BindingId::Stores)],
+        Some(Pane::Now) if placeholder(view, Pane::Now).is_none() => {
+            now::keys_at(view, layout, position).unwrap_or_default()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The sheet in the reading column and its area, if that has this cell.
+pub(crate) fn sheet_at(
+    view: &View<'_>,
+    layout: &Layout,
+    position: Position,
+) -> Option<(Sheet, Rect)> {
     let area = below_heading(layout.reading_area?);
-    if !area.contains(position) || view.shows_presenter(layout) {
+    let is_hidden = view.shows_presenter(layout) && view.ui.shown_answers().is_none();
+    if !area.contains(position) || is_hidden || is_covered(view, layout, position) {
         return None;
     }
     let sheet = match view.ui.top_pane() {
         Some(pane) => (pane.row().sheet?)(view),
         None => reading_column::unasked(view),
     };
-    sheet.key_at(view, area, position)
+    Some((sheet, area))
 }
 
 /// The pane at a cell of the screen, and the target of a click there.
@@ -208,7 +240,7 @@ pub(crate) fn hit(
     position: Position,
 ) -> Option<(Pane, Option<Target>)> {
     // The presenter view has a different layout, and ignores clicks.
-    if view.shows_presenter(layout) && !view.ui.zoom {
+    if (view.shows_presenter(layout) && !view.ui.zoom) || is_covered(view, layout, position) {
         return None;
     }
     if let Some(list) = view.list_beside_ring(layout).filter(|list| list.contains(position)) {
@@ -224,7 +256,7 @@ pub(crate) fn hit(
         }
     };
     let inner = below_heading(area);
-    let target =
-        if inner.contains(position) { pane.row().target_at(view, inner, position) } else { None };
+    let is_shown = inner.contains(position) && placeholder(view, pane).is_none();
+    let target = if is_shown { pane.row().target_at(view, inner, position) } else { None };
     Some((pane, target))
 }

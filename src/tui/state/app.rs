@@ -10,6 +10,7 @@ use crate::sim::explain::logs::Analysis;
 use crate::sim::history::Moment;
 use crate::tui::toolkit::input::Key;
 use crate::tui::widgets::log_editor::LogEditor;
+use ratatui::layout::Position;
 
 /// The whole state of a window, except for the terminal or web page that shows it.
 #[derive(Clone, Debug)]
@@ -37,12 +38,23 @@ pub struct App {
     pub now: u64,
     /// The last key, and when it was pressed.
     pub(crate) last_key: Option<(Key, u64)>,
+    /// The last input, if it was a click.
+    pub(crate) last_click: Option<Click>,
     /// The arrow key, if the last key press was an arrow that stepped.
     pub(crate) stepping_arrow: Option<Key>,
     /// The layout of the frame on the screen.
     pub(crate) layout: Layout,
     /// The last input's request to the event loop.
     pub(crate) request: LoopRequest,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Click {
+    pub(crate) position: Position,
+    /// When it came, on the window's clock.
+    pub(crate) at: u64,
+    /// The key that the user aimed at, if any.
+    pub(crate) key: Option<Key>,
 }
 
 /// A simulation with its UI state.

@@ -34,7 +34,7 @@ mod ui;
 
 pub(crate) use alarm::AlarmDetails;
 pub use app::{App, LoopRequest};
-pub(crate) use app::{LogsPurpose, MessageReport, PendingLogs, Run};
+pub(crate) use app::{Click, LogsPurpose, MessageReport, PendingLogs, Run};
 pub(crate) use diagram::DiagramChoice;
 pub(crate) use hand_in::PendingHandIn;
 pub(crate) use help::HelpPage;

@@ -171,6 +171,8 @@ pub struct Ui {
     /// The last key answered a question. Until another key is used, the answer letters do not have their usual meaning.
     pub has_answered: bool,
     pub(crate) choice_cursor: ChoiceCursor,
+    /// How far the reading column is scrolled while no overlay is open, as in the welcome text.
+    pub(crate) default_sheet_scroll: Scroll,
     /// How many statements of the open play have been scanned for `be`, which starts or ends a role play. `None` if the
     /// play has no `be`.
     pub be_read_up_to: Option<usize>,
@@ -239,6 +241,7 @@ impl Default for Ui {
             model: None,
             has_answered: false,
             choice_cursor: ChoiceCursor::default(),
+            default_sheet_scroll: Scroll::default(),
             be_read_up_to: None,
             alarm: None,
             alarm_details: AlarmDetails::default(),

@@ -79,12 +79,12 @@ fn a_click_on_the_keys_of_an_open_prompt_runs_or_closes_it() {
 }
 
 #[test]
-fn a_click_on_an_answer_chooses_it() {
+fn a_click_selects_an_answer_and_a_second_one_submits_it() {
     let mut window = TestWindow::shipped("lessons/first-election");
     window.press_until("PgDn", |it| it.shown().contains("A-C  answer"));
     // The label names no answer.
     window.click_on("answer  n skip").sees("A-C  answer");
-    window.click_on("▌  B  ").sees("your answer is B");
+    window.click_on("▌  B  ").misses("your answer").click_on("▌  B ").sees("your answer is B");
 }
 
 #[test]
@@ -100,4 +100,76 @@ fn m_toggles_mouse_capture() {
     assert_eq!(window.press(key), LoopRequest::Mouse(false));
     assert!(window.status_line().contains("M takes it back"));
     assert_eq!(window.press(key), LoopRequest::Mouse(true));
+}
+
+#[test]
+fn a_click_on_a_key_in_the_advice_presses_it() {
+    let mut window = after(5, "elect s1; elect s2");
+    let footer = window.shown().lines().last().expect("there is a footer").to_owned();
+    assert!(footer.contains("will hear") && footer.contains("then"), "{footer}");
+    let before = window.view().trace_hash();
+    window.click_on("will hear");
+    assert_eq!(window.view().trace_hash(), before);
+    let mut stepped = TestWindow { app: window.app.clone(), size: window.size };
+    assert_eq!(
+        stepped.keys("e").shown(),
+        TestWindow { app: window.app.clone(), size: window.size }.click_on("e step").shown()
+    );
+    window.click_on("then t");
+    assert_ne!(window.view().trace_hash(), before, "{}", window.shown());
+}
+
+/// Checks that no click on these cells has an effect.
+#[track_caller]
+fn assert_covers(
+    window: &mut TestWindow,
+    rows: std::ops::Range<u16>,
+    columns: std::ops::Range<u16>,
+) {
+    window.layout();
+    let state = |app: &granary::tui::update::App| {
+        let typed = app.ui.prompt.as_ref().map(|prompt| prompt.text().to_owned());
+        (
+            app.ui.focus_words(),
+            app.ui.scroll_of(Pane::Why),
+            typed,
+            app.has_work(),
+            app.simulation.view().trace_hash(),
+        )
+    };
+    for row in rows {
+        for column in columns.clone() {
+            let mut app = window.app.clone();
+            app.update(&Input::Click { column, row });
+            assert_eq!(state(&app), state(&window.app), "at {column}, {row}:\n{}", window.shown());
+        }
+    }
+}
+
+#[test]
+fn a_click_does_not_reach_what_is_covered() {
+    let mut window = elected();
+    window.line("submit set x 5; tick 30");
+    window.app.ui.say("a long message ".repeat(20));
+    assert_covers(&mut window, 20..24, 0..80);
+
+    let completions = window.keys(": s").layout().offers;
+    assert_covers(
+        &mut window,
+        completions.top()..completions.bottom(),
+        completions.left()..completions.right(),
+    );
+
+    // The normal layout would have the keys of an RPC in the heading of the Now pane.
+    assert_covers(window.keys("Esc c Enter e e V"), 0..24, 0..80);
+}
+
+#[test]
+fn a_click_on_down_more_scrolls_the_welcome_text_and_presses_no_key_below_it() {
+    let mut window = TestWindow::of(5).sized(93, 16);
+    window.click_on("Down more").sees("Welcome").misses("There is no leader yet");
+    for _ in 0..2 {
+        window.send(&Input::Wheel { up: true, column: 9, row: 12 });
+    }
+    window.sees("There is no leader yet");
 }

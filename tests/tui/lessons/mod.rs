@@ -1,6 +1,7 @@
 //! Lessons and challenges: questions, tasks, solutions and hand-ins.
 
 mod choices;
+mod clicks;
 mod detours;
 mod giveaways;
 mod hand_ins;

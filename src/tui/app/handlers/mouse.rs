@@ -1,38 +1,86 @@
 //! Clicks and the mouse wheel, on the key hints and on the panes.
 
-use crate::tui::cluster_panes::now;
+use crate::tui::features::lesson::clicks::{self, ClickEffect};
 use crate::tui::features::role_play;
-use crate::tui::screen::bars::footer;
 use crate::tui::screen::panes;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, Click, Pane};
+use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::Target;
-use ratatui::layout::Position;
+use crate::tui::view_model::sheet::Sheet;
+use ratatui::layout::{Position, Rect};
 
 /// How far the mouse wheel scrolls.
-const ROWS_PER_NOTCH: usize = 3;
+const ROWS_PER_NOTCH: u16 = 3;
+/// How many columns a finger may move between the two taps of a double tap.
+const FINGER_WIDTH: u16 = 4;
 
 impl App {
-    /// Presses the key that the footer shows at this position. Returns whether there is one.
-    pub(crate) fn click_footer(&mut self, position: Position) -> bool {
-        let Some(key) = footer::hit(&self.view(), &self.layout, position) else { return false };
-        self.press(key);
+    /// Presses the keys that are shown at this position, in the footer or in a pane. Returns whether the click is used up.
+    pub(crate) fn click_key_hint(&mut self, position: Position) -> bool {
+        let keys = panes::keys_at(&self.view(), &self.layout, position);
+        let click = Click { position, at: self.now, key: keys.first().copied() };
+        // If the previous click found something else in this place, this one may still be meant for that.
+        let displaced = self.last_click.replace(click).filter(|previous| {
+            let is_near = previous.position.x.abs_diff(position.x) <= FINGER_WIDTH;
+            is_near && previous.position.y == position.y && previous.key != click.key
+        });
+        self.stepping_arrow = None;
+        let Some(key) = click.key else {
+            // Ask first, because the status line may be the cover.
+            let is_covered = position.y < self.layout.footer.y
+                && panes::is_covered(&self.view(), &self.layout, position);
+            self.ui.clear_status();
+            return is_covered;
+        };
+        let effect = clicks::effect_of(self, key, position);
+        if let Some(previous) = displaced.filter(|_| effect != ClickEffect::Press)
+            && self.now < previous.at.saturating_add(SEEN_MIN)
+        {
+            self.last_click = Some(Click { at: self.now, ..previous });
+            return true;
+        }
+        match effect {
+            ClickEffect::Score if displaced.is_some() => {}
+            ClickEffect::Press | ClickEffect::Score => {
+                for key in keys {
+                    self.press(key);
+                }
+            }
+            ClickEffect::Select(answer) => {
+                self.ui.clear_status();
+                self.ui.choice_cursor.select(answer);
+            }
+            ClickEffect::Refuse(reason) => self.ui.say(reason),
+        }
         true
     }
 
-    /// Presses the keys that are shown at this position, in the footer or in a pane. Returns whether there are any.
-    pub(in crate::tui::app) fn click_key_hint(&mut self, position: Position) -> bool {
-        let keys = match panes::key_at(&self.view(), &self.layout, position) {
-            Some(key) => Some(vec![key]),
-            None => now::keys_at(&self.view(), &self.layout, position),
+    /// Scrolls a text by all the rows that are in view, if its `Down more` is at this position. Returns whether it is.
+    pub(in crate::tui::app) fn click_more_hint(&mut self, position: Position) -> bool {
+        let view = self.view();
+        let Some((sheet, area)) = panes::sheet_at(&view, &self.layout, position) else {
+            return false;
         };
-        self.ui.clear_status();
-        self.stepping_arrow = None;
-        let Some(keys) = keys else { return false };
-        for key in keys {
-            self.press(key);
+        let is_hit = sheet.more_hint(&view, area).is_some_and(|hint| hint.contains(position));
+        if is_hit {
+            self.scroll_sheet(&(sheet, area), Motion::Down, area.height);
         }
-        true
+        is_hit
+    }
+
+    /// Scrolls the text in the reading column by this many rows, but never past one that was not in view.
+    fn scroll_sheet(&mut self, (sheet, area): &(Sheet, Rect), motion: Motion, rows: u16) {
+        let extent = sheet.extent(self.view().theme, *area);
+        let scroll = match self.ui.top_pane() {
+            Some(pane) => self.ui.pane_scroll_mut(pane),
+            None => &mut self.ui.default_sheet_scroll,
+        };
+        // `Down more` takes a row.
+        for _ in 0..rows.min(area.height - 1).max(1) {
+            scroll.go(motion, extent);
+        }
+        clicks::deselect_hidden_answer(self);
     }
 
     /// Selects what a pane shows at this position.
@@ -63,8 +111,13 @@ impl App {
         }
     }
 
-    /// Scrolls the open overlay, or else the pane under the mouse.
+    /// Scrolls the open overlay, or else the text or the pane under the mouse.
     pub(crate) fn scroll_with_wheel(&mut self, up: bool, position: Position) {
+        let sheet = panes::sheet_at(&self.view(), &self.layout, position);
+        if let Some(text) = sheet.filter(|(sheet, _)| !sheet.is_list()) {
+            self.scroll_sheet(&text, if up { Motion::Up } else { Motion::Down }, ROWS_PER_NOTCH);
+            return;
+        }
         if self.ui.pane_in_use().is_fixed() {
             let hovered = match self.view().list_beside_ring(&self.layout) {
                 Some(list) if list.contains(position) => Some(Pane::Network),

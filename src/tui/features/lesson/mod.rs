@@ -3,6 +3,7 @@
 //! The play's own logic and position are in [`crate::session::story::narration`]. Turning a page does not look for
 //! violations.
 
+pub(crate) mod clicks;
 pub(crate) mod draw;
 pub(crate) mod hand_in;
 pub(crate) mod keys;

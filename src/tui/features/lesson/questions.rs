@@ -106,7 +106,7 @@ pub(super) fn select_answer(app: &mut App, motion: Motion) {
     }
 }
 
-fn is_choice_visible(app: &App, pane: Pane, answer: usize) -> bool {
+pub(super) fn is_choice_visible(app: &App, pane: Pane, answer: usize) -> bool {
     let view = app.view();
     match (view.row(pane).sheet, app.layout.reading_area) {
         (Some(sheet), Some(area)) if !view.shows_presenter(&app.layout) => {
@@ -145,7 +145,9 @@ pub(crate) fn answer_question(app: &mut App, choice: usize) -> KeyResult {
         app.simulation.note_reply_as_read(position);
         app.ui.choice_cursor.clear();
     } else {
-        app.ui.say(format!("your answer is {letter}; n goes on"));
+        // The presenter view's footer has no keys.
+        let hint = if app.ui.presents { "; n goes on" } else { "" };
+        app.ui.say(format!("your answer is {letter}{hint}"));
         app.run_handler(super::go_to_next_text);
         app.ui.has_answered = true;
     }

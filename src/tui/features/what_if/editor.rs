@@ -144,7 +144,7 @@ fn paste(app: &mut App, text: &str) -> Flow {
 }
 
 fn click(app: &mut App, position: Position) -> Flow {
-    let has_pressed_key = app.click_footer(position);
+    let has_pressed_key = app.click_key_hint(position);
     if !has_pressed_key && let Some(mut editor) = app.ui.log_panes.editor.take() {
         editor.click(draw::editor_canvas(&app.view(), &app.layout), position);
         app.ui.log_panes.editor = Some(editor);

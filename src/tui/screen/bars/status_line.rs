@@ -1,4 +1,6 @@
 //! The status line in the footer. A message that is too long for one row also takes the rows above it.
+//!
+//! A user who clicks or taps needs the footer's keys, so the message may stand beside or above them instead.
 
 use crate::raft::text::visible;
 use crate::tui::state::{StatusLine, Ui};
@@ -10,10 +12,29 @@ use ratatui::layout::Rect;
 
 const HEIGHT_MAX: usize = 6;
 
+/// The width of `n next` and `? help`.
+const KEYS_WIDTH_MIN: u16 = 18;
+
+/// The columns at the left of the footer that the status line leaves to the keys.
+pub(crate) fn width_for_keys(ui: &Ui, width: u16) -> u16 {
+    let Some(status) = &ui.status else { return width };
+    let spare_width = width.saturating_sub(columns(&status.text).saturating_add(2));
+    if ui.presents || ui.log_panes.is_editing() {
+        0
+    } else if ui.has_answered && spare_width >= KEYS_WIDTH_MIN {
+        spare_width
+    } else if ui.preferences.in_browser {
+        width
+    } else {
+        0
+    }
+}
+
 /// The rows that the status takes above the footer.
 pub(crate) fn extra_height(ui: &Ui, width: u16) -> u16 {
-    let status = ui.status.as_ref().filter(|_| ui.prompt.is_none());
-    status.map_or(0, |status| cells(lines(status, width).len()).saturating_sub(1))
+    let Some(status) = ui.status.as_ref().filter(|_| ui.prompt.is_none()) else { return 0 };
+    let is_in_footer = width_for_keys(ui, width) < width;
+    cells(lines(status, width).len()).saturating_sub(u16::from(is_in_footer))
 }
 
 fn lines(status: &StatusLine, width: u16) -> Vec<String> {

@@ -35,8 +35,7 @@ pub fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let lines = lines(sheet, theme, inner);
     let padding = sheet.top_padding(lines.len(), inner);
     let description_height = sheet.description_height(inner);
-    let can_scroll_down = scroll.cursor + 1 < extent.count;
-    let shows_more_hint = !sheet.is_list() && can_scroll_down && inner.height > 1;
+    let shows_more_hint = sheet.more_hint(view, inner).is_some();
     let footer_height = if shows_more_hint { 1 } else { description_height };
     let visible_lines = lines.iter().enumerate().skip(scroll.top);
     for (y, (index, line)) in (padding..inner.height - footer_height).zip(visible_lines) {

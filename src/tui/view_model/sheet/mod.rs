@@ -192,7 +192,7 @@ impl Sheet {
 // Scrolling, searching and clicking.
 impl Sheet {
     /// Whether rows can be selected. A sheet that is not a list is a text.
-    fn is_list(&self) -> bool {
+    pub(crate) fn is_list(&self) -> bool {
         self.description.is_some()
     }
 
@@ -235,13 +235,10 @@ impl Sheet {
         texts.join("\n")
     }
 
-    /// The key that a click on a cell stands for, such as an answer's letter.
+    /// The key that is shown at a cell, such as an answer's letter.
     pub fn key_at(&self, view: &View<'_>, inner: Rect, position: Position) -> Option<Key> {
-        let lines = fitted_lines(self, view.theme, inner);
-        let first_line_y = inner.y + self.top_padding(lines.len(), inner);
-        let visible_line = usize::from(position.y.checked_sub(first_line_y)?);
-        let (row, _) = lines.get(self.scroll(view, inner).top + visible_line)?;
-        match self.rows[*row] {
+        let (_, row) = self.visible_rows(view, inner).find(|(y, _)| *y == position.y)?;
+        match *row {
             SheetRow::Choice { letter, .. } => Some(Key::char(letter)),
             SheetRow::KeyHint { key, .. } => Some(key),
             _ => None,
@@ -250,16 +247,29 @@ impl Sheet {
 
     /// Whether the first line of the answer with this letter is in view.
     pub(crate) fn shows_choice(&self, view: &View<'_>, inner: Rect, letter: char) -> bool {
+        let is_wanted =
+            |row: &SheetRow| matches!(row, SheetRow::Choice { letter: it, .. } if *it == letter);
         let lines = fitted_lines(self, view.theme, inner);
-        let top = self.scroll(view, inner).top;
-        let height = usize::from(inner.height);
-        // If the text continues below, the bottom row shows the `Down more` hint.
-        let has_more_hint = top + height < lines.len() && height > 1;
-        let first_line = lines.iter().position(|(row, _)| {
-            matches!(self.rows[*row], SheetRow::Choice { letter: row_letter, .. } if row_letter == letter)
-        });
-        first_line
-            .is_some_and(|line| (top..top + height - usize::from(has_more_hint)).contains(&line))
+        let first_line =
+            lines.iter().position(|(row, _)| self.rows.get(*row).is_some_and(is_wanted));
+        first_line.is_some_and(|line| line >= self.scroll(view, inner).top)
+            && self.visible_rows(view, inner).any(|(_, row)| is_wanted(row))
+    }
+
+    /// The area of the hint that a text continues below. It covers the last line.
+    pub(crate) fn more_hint(&self, view: &View<'_>, inner: Rect) -> Option<Rect> {
+        let can_scroll = self.scroll(view, inner).cursor + 1 < self.extent(view.theme, inner).count;
+        let is_shown = can_scroll && !self.is_list() && inner.height > 1;
+        is_shown.then(|| Rect { y: inner.bottom() - 1, height: 1, ..inner })
+    }
+
+    /// The lines of the screen that a text has, each with the row that it shows.
+    fn visible_rows(&self, view: &View<'_>, inner: Rect) -> impl Iterator<Item = (u16, &SheetRow)> {
+        let lines = fitted_lines(self, view.theme, inner);
+        let top = inner.y + self.top_padding(lines.len(), inner);
+        let bottom = self.more_hint(view, inner).map_or(inner.bottom(), Rect::top);
+        let lines = lines.into_iter().skip(self.scroll(view, inner).top);
+        (top..bottom).zip(lines).filter_map(|(y, (row, _))| Some((y, self.rows.get(row)?)))
     }
 
     /// The row at a cell, in a selectable list.
@@ -285,10 +295,13 @@ impl Sheet {
     }
 
     fn scroll(&self, view: &View<'_>, inner: Rect) -> Scroll {
-        match view.ui.top_pane() {
-            Some(pane) => view.ui.visible_scroll(pane, self.extent(view.theme, inner)),
-            None => Scroll::default(),
+        let extent = self.extent(view.theme, inner);
+        if let Some(pane) = view.ui.top_pane() {
+            return view.ui.visible_scroll(pane, extent);
         }
+        let mut scroll = view.ui.default_sheet_scroll;
+        scroll.fit(extent);
+        scroll
     }
 
     /// A text begins with one blank row, if it has one to spare.

@@ -30,7 +30,7 @@ pub fn lines(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<Line<'static>> {
     fitted_lines(sheet, theme, area).into_iter().map(|(_, line)| line).collect()
 }
 
-/// The same lines as [`lines`], each with the index of its row.
+/// The same lines as [`lines`], each with the index of its row. Padding has an index past the last row.
 pub(super) fn fitted_lines(
     sheet: &Sheet,
     theme: &Theme,
@@ -39,6 +39,11 @@ pub(super) fn fitted_lines(
     let mut lines = lines_with_row_indexes(sheet, theme, area);
     if lines.len() > usize::from(area.height) && !sheet.is_list() && !sheet.has_bar {
         lines.retain(|(_, line)| line.width() > 0);
+    }
+    // An answer must not scroll into the place of `Down more`, where one tap too many would hit it.
+    let ends_with_choice = matches!(sheet.rows.last(), Some(SheetRow::Choice { .. }));
+    if ends_with_choice && area.height > 1 && lines.len() > usize::from(area.height) {
+        lines.push((sheet.rows.len(), Line::default()));
     }
     lines
 }

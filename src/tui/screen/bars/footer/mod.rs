@@ -1,5 +1,5 @@
-//! Draws the footer. It shows the first of these that applies: the status line, the choice of a message to deliver,
-//! advice in an election, or hints for the available keys. Clicking a hint presses its key.
+//! Draws the footer. Where the status line leaves room, it shows the first of these that applies: the choice of a
+//! message to deliver, advice in an election, or hints for the available keys. Clicking a key presses it.
 //!
 //! While the user is just exploring, with no overlay, task or selected message, the hints have fixed places.
 //! Otherwise [`ranking`] orders them.
@@ -10,7 +10,7 @@ mod urgency;
 
 use super::{advice, status_line};
 use crate::tui::features::{delivery, prompt};
-use crate::tui::state::layout::Layout;
+use crate::tui::state::layout::{Layout, split_left};
 use crate::tui::state::{Pane, StatusLine};
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, columns, digits};
@@ -18,7 +18,7 @@ use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::view_model::{View, words};
 use key_hint::KeyHint;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Position;
+use ratatui::layout::{Position, Rect};
 
 /// The most characters of a statement in a hint.
 const STATEMENT_CHARS_MAX: usize = 28;
@@ -49,36 +49,63 @@ fn gap_before(index: usize) -> u16 {
     if index == 0 { 1 } else { HINT_GAP }
 }
 
-/// The key that a click in the footer presses.
-pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
+/// The part of the footer that shows keys. A message may have the rest.
+fn key_area(view: &View<'_>, footer: Rect) -> Rect {
+    let is_busy = progress(view).is_some();
+    let width = if is_busy { 0 } else { status_line::width_for_keys(view.ui, footer.width) };
+    Rect { width, ..footer }
+}
+
+/// The keys that a click in the footer presses.
+pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Vec<Key> {
     if let Some(prompt) = &view.ui.prompt {
-        return prompt::draw::hit(view, prompt, layout, position);
+        return Vec::from_iter(prompt::draw::hit(view, prompt, layout, position));
     }
-    if !layout.footer.contains(position) || status(view).is_some() {
-        return None;
+    let area = key_area(view, layout.footer);
+    if !area.contains(position) {
+        return Vec::new();
     }
     if let Some(receiver) = view.ui.receiver {
-        return delivery::draw::question_key(view, receiver, layout.footer, position);
+        return Vec::from_iter(delivery::draw::question_key(view, receiver, area, position));
     }
-    if advice::text(view, layout.footer.width).is_some() {
-        return None;
+    if let Some(text) = advice::text(view, area.width) {
+        return keys_of_advice(&text, position.x - area.x);
     }
-    let mut end = layout.footer.x;
-    for (index, hint) in hints(view, layout).iter().enumerate() {
+    let mut end = area.x;
+    for (index, hint) in hints(view, layout, area.width).iter().enumerate() {
         let start = end + gap_before(index);
         end = start + hint.width();
         if position.x < end {
-            return hint.key_at(position.x.saturating_sub(start));
+            return Vec::from_iter(hint.key_at(position.x.saturating_sub(start)));
         }
     }
-    None
+    Vec::new()
+}
+
+/// The keys between the backticks at a column of the advice, or right beside it. The last key has a label, which counts too.
+fn keys_of_advice(text: &str, column: u16) -> Vec<Key> {
+    let parts: Vec<_> = text.split('`').collect();
+    let mut start = gap_before(0);
+    for (index, part) in parts.iter().enumerate() {
+        let end = start + columns(part);
+        let margin = if index + 2 == parts.len() { columns(parts[index + 1]) } else { 1 };
+        if index % 2 == 1 && (start - 1..end + margin).contains(&column) {
+            return part.split(' ').filter_map(|word| word.parse().ok()).map(Key::char).collect();
+        }
+        start = end;
+    }
+    Vec::new()
 }
 
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
-    let area = layout.footer;
+    let area = key_area(view, layout.footer);
     if let Some(status) = status(view) {
-        status_line::draw(&status, theme, area, buffer);
+        let (_, beside) = split_left(layout.footer, area.width);
+        let last_row = if beside.is_empty() { Rect { y: area.y - 1, ..area } } else { beside };
+        status_line::draw(&status, theme, last_row, buffer);
+    }
+    if area.is_empty() {
         return;
     }
     let mut pen = Pen::on(buffer, area, 0, theme);
@@ -90,7 +117,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         advice::draw(view, &text, &mut pen);
         return;
     }
-    for (index, hint) in hints(view, layout).iter().enumerate() {
+    for (index, hint) in hints(view, layout, area.width).iter().enumerate() {
         let end = pen.column() + gap_before(index) + hint.width();
         if hint.is_next {
             pen.text(&format!(" {} ", hint.keys), theme.key())
@@ -114,9 +141,10 @@ pub(crate) fn has_message(view: &View<'_>, width: u16) -> bool {
 
 /// The status line, or else the progress of a long operation.
 fn status(view: &View<'_>) -> Option<StatusLine> {
-    if let Some(status) = &view.ui.status {
-        return Some(status.clone());
-    }
+    view.ui.status.clone().or_else(|| progress(view))
+}
+
+fn progress(view: &View<'_>) -> Option<StatusLine> {
     let text = match view.simulation.opening_progress() {
         Some(progress) => format!("replaying: {progress}; Esc stops here"),
         None => format!("searching: {}; Esc stops", view.simulation.current_search()?),
@@ -124,9 +152,9 @@ fn status(view: &View<'_>) -> Option<StatusLine> {
     Some(StatusLine { text, is_alarm: false })
 }
 
-fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
+fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
     if view.ui.log_panes.is_editing() {
-        return editor_hints(view, layout.footer.width);
+        return editor_hints(view, width);
     }
     if view.shows_presenter(layout) {
         return Vec::new();
@@ -140,9 +168,9 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         && view.open_choices().is_none()
         && !view.ui.has_answered;
     let mut hints = if is_exploring && !is_repeating {
-        fixed_hints(view, layout.footer.width)
+        fixed_hints(view, width)
     } else {
-        ranked_hints(view, repeat_label.as_deref(), layout.footer.width)
+        ranked_hints(view, repeat_label.as_deref(), width)
     };
 
     // If the window is waiting for the user, highlight the key to press next.
@@ -226,6 +254,8 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
     // The hint for the help comes last, and is shown however narrow the footer is.
     hints.sort_by_key(|hint| hint.binding.is(BindingId::Help));
     let mut required = urgency::urgent_stepping_keys(view);
+    // Beside the message about an answer, these must not displace the key that goes on.
+    required.retain(|_| !view.ui.has_answered);
     required.push(BindingId::Help);
     let is_optional = |hint: &KeyHint| !required.iter().any(|id| hint.binding.is(*id));
     let mut width: u16 = hints.iter().map(padded_width).sum();
