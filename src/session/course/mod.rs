@@ -10,6 +10,8 @@ pub mod lesson;
 #[cfg(feature = "tui")]
 #[doc(hidden)]
 pub mod lookup;
+#[cfg(feature = "tui")]
+pub(crate) mod page_link;
 mod pipelined;
 #[doc(hidden)]
 pub mod practice;

@@ -54,12 +54,15 @@ impl ProblemResult {
     pub(crate) fn of(simulation: &Simulation) -> Option<Self> {
         // A session's guesses are restored last, so until then its questions would seem to be skipped.
         let (open, _) = simulation.play().filter(|_| !simulation.is_opening())?;
-        Some(Self {
-            problem: Problem::with_title(&open.name).filter(|_| is_problem(&open.play))?,
-            texts: simulation.text_counts().filter(|texts| texts.told > 0)?,
-            checksum: checksum(&open.play),
-            tries: simulation.quiz().first_tries(),
-        })
+        let problem = Problem::with_title(&open.name).filter(|_| is_problem(&open.play))?;
+        let mut texts = simulation.text_counts().filter(|texts| texts.told > 0)?;
+        let tries = simulation.quiz().first_tries();
+        // A link can lead past questions. The problem must resume at the first of them.
+        let mut questions = simulation.quiz().questions().zip(&tries);
+        if let Some(((index, _), _)) = questions.find(|(_, it)| **it == FirstTry::Pending) {
+            texts.told = texts.told.min(simulation.narrator().texts_before(index + 1).count());
+        }
+        Some(Self { problem, texts, checksum: checksum(&open.play), tries })
     }
 
     /// Opens the problem at the furthest text that was read, with the guesses so far.

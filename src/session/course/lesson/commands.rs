@@ -68,6 +68,23 @@ impl Simulation {
             .find(|index| lesson::asked(self.story.statements(), *index) == Some(question));
     }
 
+    /// Runs to the text with this number, from 1. The questions on the way do not count as skipped.
+    #[cfg(feature = "tui")]
+    pub(crate) fn enter_at_text(&mut self, number: usize) {
+        self.skip_to_text(number);
+        let passed = self.narrator().texts_before(self.story.position());
+        let answers = passed.filter(|index| self.quiz().question_answered_by(*index).is_some());
+        self.student.unseen_answers = answers.collect();
+    }
+
+    /// Records that the student sees the current page.
+    #[cfg(feature = "tui")]
+    pub(crate) fn note_page_as_seen(&mut self) {
+        if let Some(Page::Text(index)) = self.page() {
+            self.student.unseen_answers.remove(&index);
+        }
+    }
+
     /// Goes back to the latest question or task, or to the previous one if already there. Returns `false` if there is
     /// none.
     pub fn back_to_question(&mut self) -> Result<bool, TravelError> {

@@ -12,7 +12,7 @@ pub(crate) use tasks::Attempt;
 pub use tasks::{ClaimVerdict, TaskState};
 
 use crate::sim::history::{History, Moment};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[doc(hidden)]
 pub use crate::session::old_names::course_lesson::*;
@@ -24,6 +24,8 @@ pub struct Student {
     guesses: BTreeMap<usize, Guesses>,
     /// The index of an `answer` statement. The student has read the reply to their wrong guess, which precedes it.
     reply_read: Option<usize>,
+    /// The indexes of the `answer` statements that a link has led past, until the student sees them.
+    pub(in crate::session) unseen_answers: BTreeSet<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,
     /// Each time that a goal was reached, on any branch, oldest first.

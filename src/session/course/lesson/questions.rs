@@ -148,13 +148,16 @@ impl<'a> Quiz<'a> {
         texts.filter_map(move |index| Some((*index, self.question(*index)?)))
     }
 
-    /// Whether the play has ever reached this question's answer, on any branch.
+    /// Whether the student has ever reached this question's answer, on any branch.
     pub(super) fn was_answer_shown(self, question: usize) -> bool {
         let mut later_indexes = question..self.narrator.story.statements().len();
         let Some(answer) = later_indexes.find(|it| self.question_index(*it) == Some(question))
         else {
             return false;
         };
+        if self.student.unseen_answers.contains(&answer) {
+            return false;
+        }
         let mut remarks = self.narrator.history.remarks().iter();
         remarks.any(|(_, remark)| matches!(remark, Remark::Played(position) if *position > answer))
     }

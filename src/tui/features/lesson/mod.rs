@@ -67,6 +67,7 @@ pub(crate) fn sync_text(app: &mut App) {
         app.ui.follows_newest = true;
     }
     questions::select_deciding_event(app);
+    app.simulation.note_page_as_seen();
     record_progress(app);
     score::record(app);
     select_server_named_in_text(app);
