@@ -373,6 +373,9 @@ impl SessionWriter {
     /// session would replace newer ones.
     fn write_guesses(&mut self, simulation: &Simulation) {
         let student = &simulation.student;
+        for answer in &student.unseen_answers {
+            self.write_line(SessionLine::Unseen(*answer));
+        }
         if student.guesses().is_empty() || !has_problem(simulation) {
             return;
         }

@@ -162,6 +162,7 @@ impl SessionReplay {
                 simulation.set_guesses(question, guesses);
             }
             SessionLine::ReplyRead(answer) => simulation.student.mark_reply_read(answer),
+            SessionLine::Unseen(answer) => _ = simulation.student.unseen_answers.insert(answer),
             SessionLine::ReturnMark(mark) => self.return_mark = Some(mark),
             SessionLine::Here(here) => self.saved_at = Some(here),
             SessionLine::BackTo(step) => {

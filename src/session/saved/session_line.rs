@@ -48,6 +48,8 @@ pub(super) enum SessionLine<'a> {
     Guess(usize, Guesses),
     /// The student has read the reply that precedes the answer with this statement index.
     ReplyRead(usize),
+    /// A link has led the student past the answer with this statement index.
+    Unseen(usize),
     ReturnMark(SavedMark),
     Here(Here),
     /// The window's focus.
@@ -113,6 +115,7 @@ impl fmt::Display for SessionLine<'_> {
                 write!(f, "{DATA_PREFIX}guess {question} {first} {last}")
             }
             Self::ReplyRead(answer) => write!(f, "{DATA_PREFIX}reply-read {answer}"),
+            Self::Unseen(answer) => write!(f, "{DATA_PREFIX}unseen {answer}"),
             Self::ReturnMark(SavedMark { step, end_step, play_position }) => {
                 write!(f, "{DATA_PREFIX}return {step} {end_step} {play_position}")
             }
@@ -163,6 +166,7 @@ impl<'a> SessionLine<'a> {
                 Guesses { first: number(words.next()), last: number(words.next())? },
             ),
             "reply-read" => Self::ReplyRead(number(words.next())?),
+            "unseen" => Self::Unseen(number(words.next())?),
             "return" => Self::ReturnMark(SavedMark {
                 step: number(words.next())?,
                 end_step: number(words.next())?,
