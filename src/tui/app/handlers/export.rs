@@ -35,7 +35,7 @@ impl App {
     pub(crate) fn copy_replay_command(&mut self) -> KeyResult {
         let replay_text =
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
-        match replay_text(&self.simulation) {
+        match self.page_link().or_else(|| replay_text(&self.simulation)) {
             Some(text) => self.send_loop_request(LoopRequest::Copy(text)),
             None => return Err("this run is too long for one line: W saves it as a play".into()),
         }
@@ -47,16 +47,11 @@ impl App {
         let limit = self.copy_caveat();
         match result {
             Ok(()) if self.ui.preferences.in_browser => {
-                self.ui.say(format!("copied: a link to this moment{limit}"));
+                self.ui.say(format!("copied: a link to {}{limit}", self.link_target()));
             }
             Ok(()) => self.ui.say(format!("copied if your terminal allows it{limit}: {text}")),
             Err(error) => self.ui.warn(format!("not copied: {error}")),
         }
-    }
-
-    /// A suffix for the status message, if the copied command will not restore the task.
-    pub(crate) fn copy_caveat(&self) -> &'static str {
-        if self.simulation.attempt().is_some() { ", without the task" } else { "" }
     }
 
     /// Draws the logs of this moment as an SVG picture for a slide.

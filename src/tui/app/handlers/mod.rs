@@ -6,6 +6,7 @@ pub(super) mod display;
 mod explanations;
 pub(crate) mod export;
 mod lecture;
+mod links;
 mod message_report;
 mod mouse;
 mod navigation;
