@@ -25,7 +25,7 @@ async function granary(packed) {
   const [typed, said] = [byId('typed'), byId('said')];
   const screen = new Screen(byId('screen'), byId('text'));
   const encoder = new TextEncoder(), decoder = new TextDecoder();
-  // What was done, as the text of a play.
+  // What was done: the text of each open run, with zero bytes between them.
   let run = new Uint8Array();
   let isTyping = false, needed = [], isBroken = false;
 
@@ -80,7 +80,7 @@ async function granary(packed) {
       addEventListener('copy', put, { once: true });
       const isCopied = document.execCommand('copy');
       removeEventListener('copy', put);
-      if (!isCopied) history.replaceState(null, '', link);
+      if (!isCopied) history.replaceState(history.state, '', entryHash = link);
       return isCopied;
     },
     keep_run(from, ...rest) {
@@ -140,8 +140,8 @@ async function granary(packed) {
     // A bug says why, and then ends the program with an error that only says so.
     if (isBroken) return;
     isBroken = true;
-    forget('sessionStorage', 'granary/run');
-    showInstead(`A bug has stopped Granary. To start again, reload the page.\n\n${why}\n\nWhat was done:\n\n${decoder.decode(run)}`);
+    forget('sessionStorage', `granary/run${entry}`);
+    showInstead(`A bug has stopped Granary. To start again, reload the page.\n\n${why}\n\nWhat was done:\n\n${decoder.decode(run).replaceAll('\0', '\n')}`);
   }
 
   // Time. The module says when it wants to be called again.
@@ -204,11 +204,26 @@ async function granary(packed) {
     if (isJudge) judgeDialog.show();
     else judgeDialog.close();
   }
+  // Each entry of the tab's history has a run of its own, to which Back and Forward return.
+  let entry, entryHash;
+  /** The runs of the entries that were left since the page was loaded. The storage may refuse them. */
+  const leftRuns = new Map();
   function keepRun() {
-    if (isBroken || keep('sessionStorage', 'granary/run', `${location.hash}\n${decoder.decode(run)}`)) return;
+    if (isBroken) return;
+    keep('sessionStorage', 'granary/entry', entry);
+    if (keep('sessionStorage', `granary/run${entry}`, `${entryHash}\n${decoder.decode(run)}`)) return;
     // A reload must not bring back an older run.
-    forget('sessionStorage', 'granary/run');
+    forget('sessionStorage', `granary/run${entry}`);
     warnUnsaved('this run');
+  }
+  /** Opens the current entry. A new one resumes the run of the entry `former`, if that had the same address. */
+  function openEntry(former) {
+    const known = history.state?.entry, source = known ?? former;
+    const kept = source === undefined ? '' : read('sessionStorage', `granary/run${source}`), end = kept.indexOf('\n');
+    run = leftRuns.get(known) ?? encoder.encode(known || kept.slice(0, end) === location.hash ? kept.slice(end + 1) : '');
+    [entry, entryHash] = [known ?? `/${Math.random()}`, location.hash];
+    history.replaceState({ entry }, '');
+    openAddress();
   }
 
   // Files that are dropped or chosen.
@@ -230,7 +245,8 @@ async function granary(packed) {
       const bytes = await bytesOfFile(file.slice(0, 64 << 20));
       handBytes(bytes);
       if (!call('is_play') && !file.name.endsWith('.play')) return false;
-      run = new Uint8Array();
+      // The zero byte sets the open runs aside.
+      run = encoder.encode(`${decoder.decode(run)}\0`);
       handBytes(bytes);
       call('decode_file');
       open(`play=${fileText}`);
@@ -279,17 +295,17 @@ async function granary(packed) {
   let hasMoved = false, from = null;
   onInput('pointerdown', event => {
     isFinger = event.pointerType === 'touch';
-    [hasMoved, from] = [false, { x: event.clientX, y: event.clientY }];
+    [hasMoved, from] = [false, { x: event.clientX, y: event.clientY, cell: screen.cellAt(event), notches: 0 }];
     // What is selected now must be what is seen.
     screen.write();
   });
   on('pointermove', event => {
     if (!from) return;
     hasMoved ||= Math.hypot(event.clientX - from.x, event.clientY - from.y) > 6;
-    // What is seen goes along with the finger: the wheel moves three lines at a time.
-    const notch = 3 * screen.high / screen.scale;
-    for (; isFinger && Math.abs(event.clientY - from.y) >= notch; from.y += notch * Math.sign(event.clientY - from.y)) {
-      go(bytesOfMouse(event.clientY > from.y ? WHEEL_UP : WHEEL_DOWN, screen.cellAt(event)));
+    // What the finger touched first goes along with it: the wheel moves three lines at a time.
+    const notches = isFinger ? Math.round((event.clientY - from.y) / (3 * screen.high / screen.scale)) : 0;
+    for (; from.notches !== notches; from.notches += Math.sign(notches - from.notches)) {
+      go(bytesOfMouse(notches > from.notches ? WHEEL_UP : WHEEL_DOWN, from.cell));
     }
   });
   on('pointerup pointercancel', () => { from = null; });
@@ -324,16 +340,23 @@ async function granary(packed) {
     judgeDialog.drop(event.dataTransfer);
   });
 
-  on('hashchange', () => { run = new Uint8Array(); openAddress(); });
+  function changeEntry() {
+    if (isBroken || history.state?.entry === entry) return;
+    // Entering the same address again replaces the entry, so Back could not return to its run.
+    if (!history.state && location.hash === entryHash) return history.replaceState({ entry }, '');
+    leftRuns.set(entry, run);
+    keepRun();
+    openEntry();
+  }
+  // Two entries can have the same address, and then only the first of these events comes.
+  on('popstate hashchange', changeEntry);
   on('pagehide', keepRun);
   document.onvisibilitychange = () => document.hidden && keepRun();
   // Ctrl-W deletes a word in a terminal, and closes a tab in a browser.
   on('beforeunload', event => isTyping && event.preventDefault());
   light.onchange = tellBackground;
   screen.fit();
-  const kept = read('sessionStorage', 'granary/run'), end = kept.indexOf('\n');
-  if (kept.slice(0, end) === location.hash) run = encoder.encode(kept.slice(end + 1));
-  openAddress();
+  openEntry(read('sessionStorage', 'granary/entry'));
   if (!isFinger && !judgeDialog.isOpen) typed.focus({ preventScroll: true });
   function fit() {
     if (isBroken || !screen.fit()) return;

@@ -170,6 +170,8 @@ class Screen {
   write() {
     if (!getSelection().isCollapsed) return;
     const text = this.cells.map(row => row.join('').trimEnd()).join('\n');
-    if (text !== this.text.textContent) this.text.textContent = text;
+    // Firefox drops a tap if the node under the finger is replaced.
+    const node = this.text.firstChild ?? this.text.appendChild(new Text());
+    if (text !== node.data) node.data = text;
   }
 }

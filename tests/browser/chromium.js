@@ -41,16 +41,21 @@ async function press(key) {
 const display = deviceScaleFactor => ask('Emulation.setDeviceMetricsOverride', { width: 1280, height: 800, deviceScaleFactor, mobile: false });
 const beforeLoading = source => ask('Page.addScriptToEvaluateOnNewDocument', { source });
 let isPhone = false;
+const resize = (width, height, deviceScaleFactor = 1, mobile = false) => ask('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor, mobile });
+const resizeToPhone = (width, height) => resize(width, height, 3, true);
 async function becomePhone() {
   isPhone = true;
-  await ask('Emulation.setDeviceMetricsOverride', { width: 390, height: 760, deviceScaleFactor: 3, mobile: true });
+  await resizeToPhone(390, 760);
   await ask('Emulation.setTouchEmulationEnabled', { enabled: true });
 }
-async function click(x, y) {
-  if (isPhone) {
-    await ask('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x, y }] });
-    return ask('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+async function touch(points) {
+  for (const [index, [x, y]] of points.entries()) {
+    await ask('Input.dispatchTouchEvent', { type: index ? 'touchMove' : 'touchStart', touchPoints: [{ x, y }] });
   }
+  await ask('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+}
+async function click(x, y) {
+  if (isPhone) return touch([[x, y]]);
   for (const type of ['mousePressed', 'mouseReleased']) await ask('Input.dispatchMouseEvent', { type, x, y, button: 'left', clickCount: 1 });
 }
 async function drop(...files) {
@@ -97,5 +102,5 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
   await display(1);
   await beforeLoading(stopwatch);
-  await study({ open, loadAgain, evaluate, press, click, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask });
+  await study({ open, loadAgain, evaluate, press, click, touch, resize, resizeToPhone, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask });
 })();

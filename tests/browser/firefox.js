@@ -43,6 +43,17 @@ const act = (type, ...actions) => ask('PerformActions', { actions: [{ type, id: 
 const press = key => act('key', ...['keyDown', 'keyUp'].map(type => ({ type, value: KEYS[key] ?? key })));
 const click = (x, y) => act('pointer', { type: 'pointerMove', x: Math.round(x), y: Math.round(y) }, ...['pointerDown', 'pointerUp'].map(type => ({ type, button: 0 })));
 const evaluate = async expression => (await ask('ExecuteScript', { script: `return ${expression}`, args: [], sandbox: null })).value;
+function touch(points) {
+  const [first, ...moves] = points.map(([x, y]) => ({ type: 'pointerMove', x: Math.round(x), y: Math.round(y) }));
+  const actions = [first, { type: 'pointerDown', button: 0 }, ...moves, { type: 'pointerUp', button: 0 }];
+  return ask('PerformActions', { actions: [{ type: 'pointer', id: 'finger', parameters: { pointerType: 'touch' }, actions }] });
+}
+async function resize(width, height) {
+  const [frameWidth, frameHeight] = await evaluate('[outerWidth - innerWidth, outerHeight - innerHeight]');
+  await ask('SetWindowRect', { width: width + frameWidth, height: height + frameHeight });
+}
+/** A window cannot be as narrow as a phone, so the page gets only a part of it. */
+const resizeToPhone = (width, height) => evaluate(`void (document.body.style.cssText += 'width: ${width}px; height: ${height - 20}px')`);
 const requests = () => evaluate(`performance.getEntriesByType('resource').map(entry => entry.name)`);
 const PAPERS = [{}, { orientation: 'landscape' }, { page: { width: 18.2, height: 11.2 }, margin: { top: 0, bottom: 0, left: 0, right: 0 } }];
 async function prints() {
@@ -54,5 +65,5 @@ async function prints() {
 (async () => {
   driver = connect(await port(), '127.0.0.1').on('data', hear).on('error', fail);
   await ask('NewSession');
-  await study({ open: url => ask('Navigate', { url }), loadAgain: () => ask('Refresh'), evaluate, press, click, requests, prints });
+  await study({ open: url => ask('Navigate', { url }), loadAgain: () => ask('Refresh'), evaluate, press, click, touch, resize, resizeToPhone, requests, prints });
 })();

@@ -9,7 +9,7 @@ const VALUE = '<b>&';
 const HEBREW = ['שלום', 'עולם'];
 const PLAY = [
   `title ${JSON.stringify(TITLE)}`, 'cluster 3', 'elect s1', 'settle', `note ${JSON.stringify(NOTE)}`, `submit set x "${VALUE}"`, 'settle',
-  'note "Stored."', `note "${'This slide is larger than the others. '.repeat(25)}"`, 'crash s1', `note "${HEBREW.join(' s1 ')}"`,
+  'note "Stored."', `note "${'This slide is larger than the others. '.repeat(25)}"`, 'crash s1', `note "${HEBREW.join(' s1 ו x=5 ')}"`,
 ].join('\n');
 const COUNT = 5;
 const VISIBLE = `[...document.querySelectorAll('section')].filter(slide => slide.offsetHeight).map(slide => slide.id).join()`;
@@ -21,7 +21,7 @@ function pageCount(base64) {
   return [pdf, ...streams].join().match(/\/Type\s*\/Page\b/g).length;
 }
 
-async function useSlides({ url, folder, open, loadAgain, evaluate, press, click, prints, ask, until, sees }) {
+async function useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, until, sees }) {
   await open('about:blank');
   await open(`${url}#play=${encodeURIComponent('cluster 3')}`);
   await sees('a new cluster opens', 'no leader');
@@ -39,13 +39,14 @@ async function useSlides({ url, folder, open, loadAgain, evaluate, press, click,
 
   const is = (what, expression, value) => until(what, async () => await evaluate(expression) === value);
   const shows = (what, number) => is(`${what} leads to slide ${number}`, `${VISIBLE} + location.hash`, `${number}#${number}`);
-  const browser = { deck: `file://${file}`, open, loadAgain, evaluate, press, click, ask, until, is, shows };
+  const browser = { deck: `file://${file}`, open, loadAgain, evaluate, press, click, resize, ask, until, is, shows };
   await open(browser.deck);
   await is('the slides begin with the title', VISIBLE, '0');
   await is('every picture can be drawn', `[...document.images].filter(image => image.naturalWidth).length`, COUNT);
   const counts = (await prints()).map(pageCount);
   await until(`each slide is one page on each paper: ${counts}`, () => counts.every(count => count === COUNT));
   await checkTexts(browser);
+  await project(browser);
   if (!ask) return;
   await turnOnDesktop(browser);
   await readWithoutPicture(browser);
@@ -53,7 +54,7 @@ async function useSlides({ url, folder, open, loadAgain, evaluate, press, click,
   await readWithoutScript(browser);
 }
 
-async function checkTexts({ is }) {
+async function checkTexts({ is, ask }) {
   await is('the title stays text', `document.title + document.querySelector('h1').textContent`, TITLE + TITLE);
   await is('a note stays text', `document.getElementById('1').querySelector('p').textContent`, NOTE);
   await is('so does a value', `document.getElementById('2').querySelector('table').textContent.includes(${JSON.stringify(`x=${VALUE}`)})`, true);
@@ -62,14 +63,27 @@ async function checkTexts({ is }) {
   await is('a note is drawn as it was written', pictureHas(1, '100%25'), true);
   await is('so is a value', pictureHas(2, `x=${VALUE}`), true);
   await is('no markup has run', `[window.hacked, document.scripts.length, document.images.length].join()`, `,1,${COUNT}`);
-  const letters = JSON.stringify([HEBREW[0][0], HEBREW[0].at(-1), 's', HEBREW[1][0]]);
-  await is('Hebrew is drawn from right to left', `(() => {
+  // Firefox draws the command correctly, but reports its letters in reverse order.
+  const letters = JSON.stringify([HEBREW[0][0], HEBREW[0].at(-1), 's', ...ask ? '5=x' : '=', HEBREW[1][0]]);
+  await is('Hebrew is drawn from right to left, and a command in it from left to right', `(() => {
     const svg = document.body.appendChild(${picture(COUNT - 1)});
     const text = [...svg.querySelectorAll('text')].find(text => text.textContent.includes(${letters}[0]));
     const lefts = ${letters}.map(letter => text.getExtentOfChar(text.textContent.indexOf(letter)).x);
     svg.remove();
     return lefts.slice(1).every((left, index) => left < lefts[index]);
   })()`, true);
+}
+
+async function project({ deck, open, press, resize, is, shows }) {
+  for (const [width, height] of [[800, 600], [960, 900], [1024, 768], [1280, 720], [1920, 1080], [1280, 800]]) {
+    await resize(width, height);
+    await open(`${deck}#3`);
+    const sizes = `[document.images[3].width, document.images[3].height, document.documentElement.scrollHeight].join()`;
+    await is(`the picture fills a window of ${width}x${height}`, sizes, [width, height, height].join());
+    await press('PageDown');
+    await shows('one PageDown', 4);
+  }
+  await open(`${deck}#0`);
 }
 
 async function turnOnDesktop({ deck, open, loadAgain, press, click, is, shows }) {
@@ -105,8 +119,7 @@ async function readWithoutPicture({ deck, open, ask, until, is }) {
   await until('and nothing of the other slides', () => !heard.some(text => text.includes('larger')));
 }
 
-async function readOnSmallScreens({ deck, open, evaluate, press, click, ask, is, shows }) {
-  const resize = (width, height, deviceScaleFactor, mobile) => ask('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor, mobile });
+async function readOnSmallScreens({ deck, open, evaluate, press, click, resize, ask, is, shows }) {
   const isLegible = `['p', 'td'].map(tag => document.getElementById('2').querySelector(tag)).every(element => {
     const { left, top, height } = element.getBoundingClientRect();
     return element.contains(document.elementFromPoint(left + 2, top + height / 2)) && parseFloat(getComputedStyle(element).fontSize) >= 16;
@@ -116,12 +129,16 @@ async function readOnSmallScreens({ deck, open, evaluate, press, click, ask, is,
   await is('a large window shows only the picture', isLegible, false);
   await resize(1093, 500, 1.25, false);
   await is('so does a small laptop', `document.images[2].height === innerHeight && !(${isLegible})`, true);
+  await resize(960, 900, 2, false);
+  await is('and half of a dense screen', `document.images[2].width === innerWidth && !(${isLegible})`, true);
   for (const [width, height] of [[960, 540], [640, 400]]) {
     await resize(width, height, 2, false);
     await is(`a window of ${2 * width} pixels at 200% shows the text`, isLegible, true);
   }
   await press('ArrowDown');
   await is('Down scrolls there', `(scrollY > 0) + location.hash`, 'true#2');
+  await press('PageDown');
+  await shows('but PageDown', 3);
 
   await resize(390, 760, 3, true);
   await ask('Emulation.setTouchEmulationEnabled', { enabled: true });

@@ -4,6 +4,8 @@ const { mkdtempSync, readdirSync, rmSync } = require('fs');
 const { tmpdir } = require('os');
 const { join, resolve } = require('path');
 const { judgeTraces, dropOverHttp } = require('./author.js');
+const { changeAddresses } = require('./addresses.js');
+const { answerByTouch } = require('./touch.js');
 const { useSlides } = require('./slides.js');
 
 /** Where the browser keeps all that it writes, and puts what it saves. */
@@ -33,12 +35,13 @@ function fail(why) {
 
 /**
  * Opens the page from its file, uses it, and ends the process. The browser can `open` an address, `loadAgain`, `evaluate`
- * an expression, `press` a key by its name, and `click` at a place. It knows the `requests` of the page, and `prints` it
+ * an expression, `press` a key by its name, `click` at a place, `touch` it, `resize` its window, and
+ * `resizeToPhone`. It knows the `requests` of the page, and `prints` it
  * on several papers. It may have `figures` to tell after a key, change its `display`, `drop` files, reach this machine as
  * `plainHost`, run a script `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `ask` anything
  * of its protocol.
  */
-async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask }) {
+async function study({ open, loadAgain, evaluate, press, click, touch, resize, resizeToPhone, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask }) {
   const screen = () => evaluate(`document.getElementById('text')?.textContent ?? ''`);
   /** Waits until something is so, for at most a minute: the machine may be busy. */
   async function until(what, holds) {
@@ -50,7 +53,7 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await new Promise(() => {});
   }
   const sees = (what, words) => until(what, async () => (await screen()).includes(words));
-  async function clickOn(words) {
+  async function placeOf(words) {
     // The text lies over the cells, so a place in it is a place on the screen.
     const place = await evaluate(`(() => {
       const node = document.getElementById('text').firstChild, range = document.createRange();
@@ -60,8 +63,9 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
       const { left, top, width, height } = range.getBoundingClientRect();
       return [left + width / 2, top + height / 2].join();
     })()`);
-    await click(...place.split(',').map(Number));
+    return place.split(',').map(Number);
   }
+  const clickOn = async words => click(...await placeOf(words));
 
   const url = `file://${resolve(process.argv[2])}`;
   await open(`${url}#lessons/figure-8`);
@@ -142,7 +146,8 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);
   }
-  await useSlides({ url, folder, open, loadAgain, evaluate, press, click, prints, ask, until, sees });
+  await changeAddresses({ url, folder, open, loadAgain, evaluate, press, drop, screen, until, sees });
+  await useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, until, sees });
   await open(`${url}#lessons/figure-8`);
   await sees('the page opens again', 'Figure 8');
   if (becomePhone) {
@@ -152,6 +157,7 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
     await clickOn('help');
     await sees('a tap presses the key beside the button below', 'type to search');
   }
+  await answerByTouch({ url, open, evaluate, resizeToPhone, touch, screen, placeOf, until, sees });
   if (beforeLoading) {
     await beforeLoading('delete window.WebAssembly');
     await loadAgain();

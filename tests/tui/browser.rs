@@ -454,3 +454,120 @@ fn the_address_decides_the_settings() {
         assert_eq!(*Tab::open(address).window.app.simulation.setup(), setup, "{address}");
     }
 }
+
+#[test]
+fn an_address_needs_no_spaces_to_name_a_lesson_or_a_challenge() {
+    let name = |address: &str| {
+        let tab = Tab::open(address);
+        tab.window.app.simulation.play().map(|(open, _)| open.name.clone())
+    };
+    for (usual, addresses) in [
+        ("lesson 1", &["lesson-1", "Lesson_1", "lesson1", "lessons/1", "lesson-one"][..]),
+        ("challenge 1", &["challenge-1", "challenges/1"]),
+        ("lessons/figure-8", &["lesson-figure-8", "lesson-11"]),
+        ("practice 41", &["practice-41", "practice41"]),
+    ] {
+        for address in addresses {
+            assert!(name(address).is_some() && name(address) == name(usual), "{address}");
+        }
+    }
+    Tab::open("lesson-99").sees("there is no lesson `99`");
+}
+
+impl Tab {
+    fn turn_page(&mut self) -> &mut Self {
+        self.page.0.borrow_mut().now += 3_000_000;
+        self.press(&[PGDN]).press(&[""; 10])
+    }
+
+    fn copy_link(&mut self) -> String {
+        format!(
+            "do={}",
+            self.press(&["y"]).page.0.borrow().link.as_ref().expect("a link was copied")
+        )
+    }
+}
+
+#[test]
+fn a_link_from_any_page_of_a_play_opens_that_page() {
+    for address in ["lesson-2", "challenge-1", "practice-41", "figure-7"] {
+        let mut tab = Tab::open(address);
+        for _ in 0..short_or_long(5, 16) {
+            let linked = Tab::open(&tab.copy_link());
+            let facts = |tab: &Tab| {
+                let simulation = &tab.window.app.simulation;
+                (simulation.page(), simulation.texts(), simulation.view().trace_hash())
+            };
+            assert!(
+                facts(&tab).0.is_none() || facts(&linked) == facts(&tab),
+                "{}\n{}",
+                tab.screen(),
+                linked.screen()
+            );
+            assert!(!tab.sees("copied: a link to this moment").screen().contains(", without the"));
+            tab.turn_page();
+        }
+    }
+    Tab::open("play=note \"Mine\"")
+        .turn_page()
+        .press(&["y"])
+        .sees("a link to this moment, without the page");
+}
+
+#[test]
+fn the_questions_that_a_link_leads_past_can_still_be_answered() {
+    let course = |tab: &Tab| tab.page.0.borrow().course.0.clone();
+    let address = "do=open practice 41 at page 16";
+    let mut tab = Tab::open(address);
+    tab.press(&["Z"]).sees("16 of 16");
+    let mut reloaded = tab.load_again(address);
+    reloaded.sees("16 of 16");
+    for tab in [&tab, &reloaded] {
+        assert!(course(tab).contains(" 1/16 - - - - - -"), "{}", course(tab));
+    }
+    reloaded.press(&["R", "", "a"]);
+    assert!(
+        course(&reloaded).contains("=1") && !course(&reloaded).contains("skipped"),
+        "{}",
+        course(&reloaded)
+    );
+    // An answer that is on the screen is spoilt.
+    tab.press(&["N"]);
+    assert!(course(&tab).contains("- - - - - skipped"), "{}\n{}", course(&tab), tab.screen());
+}
+
+#[test]
+fn chaos_survives_a_reload_only_if_it_was_still_on() {
+    let has_chaos = |tab: &Tab| tab.window.app.ui.is_running;
+    let mut tab = Tab::open("chaos");
+    assert!(has_chaos(tab.load_again("chaos").load_again("chaos").sees("chaos")));
+    tab.press(&[" ", ":", "chaos\r"]).sees("chaos is off");
+    assert!(!has_chaos(&tab.load_again("chaos")));
+    for tab in [&mut tab, &mut Tab::open("chaos")] {
+        let reloaded = tab.press(&[":", "lesson 2\r"]).load_again("chaos");
+        assert!(!has_chaos(reloaded.sees("2 First election")));
+    }
+}
+
+#[test]
+fn a_run_that_was_set_aside_survives_a_reload() {
+    let mut tab = Tab::open("");
+    tab.press(&["s", "s", "4", "x", "s", ":", "lesson 2\r"]).turn_page();
+    let mut reloaded = tab.load_again("").load_again("");
+    reloaded.sees("1 of ");
+    for tab in [&mut tab, &mut reloaded] {
+        tab.press(&["L", "u"]).sees("✗ DOWN");
+        tab.press(&["s"]);
+        tab.load_again("").sees("tick    4").sees("✗ DOWN");
+    }
+}
+
+#[test]
+fn a_message_leaves_the_keys_in_the_bottom_line() {
+    let mut tab = Tab::open("");
+    tab.press(&["r"]).sees("s1 is up");
+    let screen = tab.screen();
+    let column =
+        screen.lines().last().and_then(|line| line.find("s tick")).expect("the keys are shown");
+    tab.press(&[&format!("\x1b[<0;{};{}M", column + 1, SIZE.1)]).sees("tick    1");
+}

@@ -57,6 +57,7 @@ impl App {
             earlier_runs: Vec::new(),
             left_runs: Vec::new(),
             has_just_left_run: false,
+            run_switches: 0,
             completions_are_stale: false,
             unsaved_progress: None,
             unsaved_results: Vec::new(),

@@ -161,6 +161,7 @@ impl App {
         self.found = None;
         self.pending_logs = None;
         self.message_report = None;
+        self.run_switches += 1;
         self.has_just_left_run = matches!(old_run, OldRun::Leave);
         match old_run {
             OldRun::SetAside => self.earlier_runs.push(previous),
@@ -187,6 +188,20 @@ impl App {
             "an old run was closed to make room: --last=N reopens recent runs"
         };
         closed.iter().any(|run| is_worth_keeping(&run.simulation)).then_some(notice)
+    }
+
+    /// The runs besides the current one that would be a loss, oldest first.
+    pub(crate) fn other_runs_with_work(&self) -> impl Iterator<Item = &Simulation> {
+        let runs = self.left_runs.iter().chain(&self.earlier_runs);
+        runs.map(|run| &run.simulation).filter(|simulation| is_worth_keeping(simulation))
+    }
+
+    /// Fills the stack of a new window, from the bottom.
+    pub(crate) fn restore_earlier_runs(&mut self, simulations: Vec<Simulation>) {
+        for Self { simulation, ui, .. } in simulations.into_iter().map(Self::new) {
+            self.earlier_runs.push(Run { simulation, ui });
+        }
+        self.count_runs();
     }
 
     /// A view sees only the `Ui`.

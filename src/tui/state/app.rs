@@ -28,6 +28,8 @@ pub struct App {
     pub(crate) left_runs: Vec<Run>,
     /// The last of `left_runs` is the run that was open before the current one.
     pub(crate) has_just_left_run: bool,
+    /// How often another run has taken the place of the current one.
+    pub(crate) run_switches: u64,
     /// The prompt's text has changed since its completions were computed. They are recomputed once per frame.
     pub(crate) completions_are_stale: bool,
     /// A lesson's name and progress, until they are saved.

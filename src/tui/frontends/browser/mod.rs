@@ -3,23 +3,18 @@
 //! The page is thus a small terminal that understands three escape sequences. This module does no I/O: the clock, the
 //! screen and storage belong to a [`WebPage`]. The implementation for browsers is in `assets/page`.
 
+mod address;
 mod screen;
+mod stored_runs;
 pub(crate) mod trace;
 
 use super::window::{Device, Window};
-use crate::session::course::lookup;
-use crate::session::course::practice::Problem;
 use crate::session::course::progress::{ASK_AGAIN_AFTER, CourseProgress};
-use crate::session::saved::journal::{FileChange, MAGIC};
-use crate::session::simulation::OpenPlay;
-use crate::session::story::auto_narration::is_saved_run;
-use crate::session::{At, LessonProgress, ShippedPlay, Simulation, all_shipped, shipped_play};
+use crate::session::{LessonProgress, Simulation};
 use crate::sim::cluster::Setup;
-use crate::sim::play::parse_error::nearest;
-use crate::sim::play::parse_play;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::screen::screen_reader::screen_reader_text;
-use crate::tui::state::{App, SERVERS_MAX};
+use crate::tui::state::App;
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::svg::DefaultColors;
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -29,14 +24,10 @@ use ratatui::layout::Rect;
 use screen::PageScreen;
 use std::convert::Infallible;
 use std::time::Duration;
+use stored_runs::{RunWriter, StoredRuns};
 
 /// Memory limit of a run, in bytes. A page gets less memory than a native process.
 const RUN_BYTES_MAX: u64 = 256 << 20;
-
-/// The address of a new cluster with random faults.
-const CHAOS_ADDRESS: &str = "chaos";
-/// The address of a new cluster that does only what Figure 2 says.
-const TEXTBOOK_ADDRESS: &str = "textbook";
 
 /// The services that the host page provides to a window.
 pub trait WebPage {
@@ -53,7 +44,7 @@ pub trait WebPage {
     fn save(&mut self, name: &str, text: &str);
     /// Copies a link that runs these statements. Returns whether the browser allowed it.
     fn copy_link(&mut self, statements: &str) -> bool;
-    /// Stores the run until the tab is closed. `text` replaces everything from byte `from` on.
+    /// Stores the open runs until the tab is closed. `text` replaces everything from byte `from` on.
     fn keep_run(&mut self, from: usize, text: &str);
     /// The text that [`Self::keep_course`] stored last, in any tab, and its age.
     fn course(&self) -> (String, Duration);
@@ -72,7 +63,8 @@ pub struct PageOptions<'a> {
     /// The request in the URL: the name of a built-in play, `chaos`, `textbook`, `do=STATEMENTS`, or `play=TEXT`.
     /// Empty for a new cluster.
     pub address: &'a str,
-    /// The text stored by [`WebPage::keep_run`], if the page was reloaded.
+    /// The text stored by [`WebPage::keep_run`], if the page was reloaded. With a zero byte at its end, its runs
+    /// are set aside, and the address is opened.
     pub run: &'a str,
     /// Columns and rows.
     pub size: (u16, u16),
@@ -82,6 +74,7 @@ pub struct PageOptions<'a> {
 pub struct Browser<P> {
     page: P,
     screen: PageScreen,
+    run_writer: RunWriter,
     /// The arguments of the last call of [`WebPage::listen`].
     key_capture: Option<KeyCapture>,
     /// The last result of [`WebPage::prefers_reduced_motion`].
@@ -97,9 +90,12 @@ struct KeyCapture {
 
 /// Opens a window on a page. It resumes the stored run if there is one, or else opens what the URL asks for.
 pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>> {
-    let requested = match Simulation::from_session(options.run) {
+    let stored = StoredRuns::parse(options.run);
+    let starts_chaos =
+        options.address == address::CHAOS && (stored.current.is_none() || stored.has_chaos);
+    let requested = match stored.current {
         Some(resumed) => Ok(resumed),
-        None => simulation_for(options.address, page.now()),
+        None => address::simulation_for(options.address, page.now()),
     };
     let (mut simulation, error) = match requested {
         Ok(simulation) => (simulation, None),
@@ -114,7 +110,7 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
     let (course, age) = page.course();
     app.ui.preferences.course.progress = CourseProgress::read(&course);
     app.ui.preferences.course.is_old = age >= ASK_AGAIN_AFTER;
-    let starts_chaos = options.address == CHAOS_ADDRESS;
+    app.restore_earlier_runs(stored.earlier);
     let error = if starts_chaos { app.start_chaos().err() } else { error };
     if let Some(error) = error {
         app.ui.warn(error);
@@ -124,57 +120,11 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
         Browser {
             page,
             screen: PageScreen::new(options.size),
+            run_writer: RunWriter::default(),
             key_capture: None,
             reduces_motion: false,
         },
     )
-}
-
-/// Starts the simulation that the URL asks for. `entropy` picks a practice problem if the URL has no number.
-fn simulation_for(address: &str, entropy: u64) -> Result<Simulation, String> {
-    let (name, text, position) = match address.split_once('=') {
-        Some(("do", text)) => ("link", text, At::EndWithStory),
-        Some(("play", text)) if is_saved_run(text.as_bytes()) => ("play", text, At::StartWithStory),
-        Some(("play", text)) => ("play", text, At::Start),
-        _ if address.is_empty() || address == CHAOS_ADDRESS => {
-            return Ok(Simulation::new(Setup::paper()));
-        }
-        _ if address == TEXTBOOK_ADDRESS => return Ok(Simulation::new(Setup::textbook())),
-        _ => return open_built_in(address, entropy),
-    };
-    // A long run is saved as its journal, and resumes where it was left.
-    if text.starts_with(MAGIC)
-        && let Some(simulation) = Simulation::from_session(text)
-    {
-        return Ok(simulation);
-    }
-    let play = parse_play(text)
-        .map_err(|error| format!("{name}:{}: {}", error.place, error.fault.without_help()))?;
-    if play.setup.nodes > SERVERS_MAX {
-        return Err(format!(
-            "the window shows 1 to {SERVERS_MAX} servers, not {}",
-            play.setup.nodes
-        ));
-    }
-    let mut simulation = Simulation::open(OpenPlay::named(name, play));
-    simulation.open_at(position);
-    Ok(simulation)
-}
-
-fn open_built_in(request: &str, entropy: u64) -> Result<Simulation, String> {
-    let usual_name = lookup::usual_name(request, entropy).transpose()?;
-    let name = usual_name.as_deref().unwrap_or(request);
-    if let Some(problem) = Problem::with_name(name) {
-        return Ok(Simulation::open(problem.open()));
-    }
-    if let Some(play) = shipped_play(name).and_then(ShippedPlay::open) {
-        return Ok(Simulation::open(play));
-    }
-    let hint = match nearest(name, all_shipped().map(|play| play.name)) {
-        Some(suggestion) => format!("did you mean `{suggestion}`?"),
-        None => "L lists them".to_owned(),
-    };
-    Err(format!("there is no play `{name}`; {hint}"))
 }
 
 impl<P: WebPage> Window<Browser<P>> {
@@ -244,11 +194,7 @@ impl<P: WebPage> Device for Browser<P> {
     fn show(&mut self, app: &mut App) -> Result<(), Infallible> {
         self.screen.put_cursor(app.caret());
         self.screen.show(&mut self.page);
-        match app.simulation.take_file_change() {
-            Some(FileChange::Whole(text)) => self.page.keep_run(0, &text),
-            Some(FileChange::Tail { from, text }) => self.page.keep_run(from, &text),
-            None => {}
-        }
+        self.run_writer.write(app, &mut self.page);
         if !app.unsaved_results.is_empty() {
             let saved = update_course(&mut self.page, |course| {
                 for result in app.unsaved_results.drain(..) {
