@@ -35,7 +35,7 @@ impl Judge {
     }
 
     fn accusation(&self) -> Option<&Accusation> {
-        self.pending.as_deref().or_else(|| self.facts.open_rejection())
+        self.pending.as_deref().or_else(|| self.facts.deferred_accusation())
     }
 
     /// The outcome of the accusation if no more lines follow. Returns `None` if there is no accusation, or if its proof

@@ -2,6 +2,7 @@
 
 mod apply_order;
 mod applying;
+mod grants;
 mod ranking;
 mod wordings;
 
@@ -154,7 +155,7 @@ fn a_verdict_waits_for_the_line_that_shows_who_votes() {
 }
 
 #[test]
-fn a_leader_without_a_committed_entry_is_named_although_threads_hide_the_vote() {
+fn a_vote_without_a_committed_entry_is_named_although_threads_move_its_lines() {
     let mut script = Script::of(3);
     script.elect(1, 1, (0, 0), &[2]);
     let asking = script.send(3, 2, vote(2, (0, 0)));

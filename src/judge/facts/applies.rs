@@ -4,6 +4,7 @@
 use super::accusation::Accusation;
 use super::commits::SentEntry;
 use super::logs::Position;
+use super::server::{Floor, Proof};
 use super::{CheckResult, TraceFacts};
 use crate::judge::mistakes::Mistake;
 use crate::judge::record::{Applied, Index, NameId, Term, TraceLine, ValueHash};
@@ -59,12 +60,29 @@ impl TraceFacts {
         self.check_committed(applied.server, applied.index)?;
         // Check the order first: a server that applies the wrong index often has the wrong command as a consequence.
         self.check_order(applied)?;
+        self.raise_applied_floor(applied);
         let first = self.applies.first_lines.entry(applied.index).or_insert(applied);
         if first.command.is_none() && applied.command.is_some() {
             *first = applied;
         }
         let first = *first;
         self.check_command(applied, first)
+    }
+
+    /// Records that a server has the committed entry that it applies. It need not have saved that entry yet, so this counts
+    /// only until it restarts, and only if the trace shows its restarts.
+    fn raise_applied_floor(&mut self, applied: ApplyLine) {
+        let ApplyLine { server: id, line, .. } = applied;
+        let index = self.numbering.applied(applied.index);
+        let server = &self.servers[&id];
+        if index > server.applied_floor.log.index
+            && server.start.is_some()
+            && !self.may_be_from_earlier_process(id, index)
+            && let Some(entry) = self.logs.entry(self.commits.announced, index)
+            && !server.cannot_hold(entry, &self.logs)
+        {
+            self.server(id).applied_floor = Floor::shown(entry, line, Proof::Applied);
+        }
     }
 
     /// Compares an applied command with the committed entry, and with `first`, the first `apply` line for the same

@@ -87,6 +87,12 @@ impl TraceFacts {
         };
     }
 
+    /// Whether the `apply` line of an index, counted from 1, may come from a thread that has outlived a restart.
+    pub(super) fn may_be_from_earlier_process(&self, id: NameId, index: Index) -> bool {
+        self.apply_order.progress.get(&id).is_some_and(|it| index <= it.committed_at_start)
+            && self.servers[&id].has_restarted()
+    }
+
     pub(super) fn record_snapshot_arrival(&mut self, id: NameId, last_index: Index) {
         let progress = self.apply_order.progress.entry(id).or_default();
         progress.received_snapshot = Some((last_index, self.line));

@@ -7,7 +7,7 @@ use super::leading::{KnownCopy, ObservedLeader};
 use super::logs::Position;
 use super::losses::{CORRUPT_LOG_RULES, accuse_about_logs};
 use super::sent_messages::TracedReply;
-use super::server::TermAtLine;
+use super::server::{Floor, Proof, TermAtLine};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine, ValueHash};
 use crate::judge::report::TraceVerdict;
@@ -178,10 +178,40 @@ impl TraceFacts {
             self.commits.announced = entry;
             self.commits.announced_by = TermAtLine { term, line: self.line };
         }
+        self.record_commit(id, index);
+        Ok(())
+    }
+
+    /// Records that a server knows an index to be committed.
+    fn record_commit(&mut self, id: NameId, index: Index) {
         let server = self.server(id);
         server.commit_max = server.commit_max.max(index);
         self.stalls.record_commit(index, self.line);
-        Ok(())
+        if index > self.servers[&id].committed_floor.log.index
+            && let Some(floor) = self.saved_by_leader(id, index)
+        {
+            self.server(id).committed_floor = floor;
+        }
+    }
+
+    /// The log that a leader must have saved to commit an entry from its own term. `None` if its followers alone may be a
+    /// majority, because it need not wait for its own disk then.
+    fn saved_by_leader(&self, id: NameId, index: Index) -> Option<Floor> {
+        let server = &self.servers[&id];
+        let (&term, leadership) =
+            self.leaderships.range(server.leader_term..).rfind(|(_, it)| it.leader == id)?;
+        let since = leadership.first_line;
+        if self.logs.base(term)?.index >= index
+            || server.has_leader_after(term)
+            || server.may_be_sole_voter(id)
+            || server.wiped_at > Some(since)
+        {
+            return None;
+        }
+        let mut followers = self.holders(term, index);
+        followers.retain(|holder| *holder != id);
+        let floor = Floor::shown(Position::new(index, term), self.line, Proof::Committed);
+        (!self.is_majority(id, &followers)).then_some(Floor { since, ..floor })
     }
 
     /// The verdict on a leader that commits too early. `applied_index` is the index in the `apply` line that shows the
@@ -303,9 +333,7 @@ impl TraceFacts {
         if index > self.commits.committable {
             return Err(self.accuse_of_early_apply(id, term, written_index));
         }
-        let server = self.server(id);
-        server.commit_max = server.commit_max.max(index);
-        self.stalls.record_commit(index, self.line);
+        self.record_commit(id, index);
         Ok(())
     }
 
@@ -382,12 +410,14 @@ impl TraceFacts {
     }
 
     /// Checks that a new leader has every entry that was committed in a lower term (§5.4).
-    pub(super) fn check_completeness(&self, id: NameId, term: Term) -> CheckResult {
+    pub(super) fn check_completeness(&mut self, id: NameId, term: Term) -> CheckResult {
         let entry = self.commits.announced;
         let announcement = self.commits.announced_by;
         if announcement.term >= term || !self.logs.lacks(Position::of_leader(term), entry) {
             return Ok(());
         }
+        // This verdict replaces a deferred one on the vote, because it holds even if lines are missing.
+        self.deferred_grant = None;
         let entry = self.numbering.entry(entry);
         let mut verdict = self
             .verdict(
@@ -403,7 +433,7 @@ impl TraceFacts {
         let confirmed = Position { term: announcement.term, ..self.commits.announced };
         verdict = self.blame_wiped_holder(verdict, confirmed, term);
         // Suspect the earlier leader if it restarted and then voted for this one. A follower that lost the entry would
-        // have been accused when it voted, but a leader is not, because it may send entries before it saves them.
+        // have been accused when it voted.
         if let Some(&ObservedLeader { leader: voter, .. }) =
             self.leaderships.get(&announcement.term)
             && voter != id

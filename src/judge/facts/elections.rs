@@ -1,12 +1,11 @@
-//! Checks elections: one vote per term, no vote for a log that is behind, and no leader without a majority (§5.2,
-//! §5.4.1).
+//! Checks elections: one vote per term, and no leader without a majority (§5.2). [`super::grants`] compares the logs.
 
 use super::accusation::Accusation;
 use super::gaps::Gap;
 use super::logs::Position;
 use super::losses::CORRUPT_LOG_RULES;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::{Campaign, TermAtLine, UnansweredRequest, Vote};
+use super::server::{Campaign, TermAtLine, Vote};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::judge::record::{Index, NameId, Term, TraceLine};
 use crate::judge::report::TraceVerdict;
@@ -130,7 +129,7 @@ impl TraceFacts {
 
     /// Records a vote, and checks that it is the only one in its term.
     /// The server may have cast it at any time since `request_line`.
-    fn cast_vote(
+    pub(super) fn cast_vote(
         &mut self,
         id: NameId,
         term: Term,
@@ -210,35 +209,6 @@ impl TraceFacts {
             .blaming_if(candidate == id, [Rule::CampaignRaisesTerm])
             .blaming([Rule::OneVotePerTerm])
             .blaming_if(server.leader_term >= term, [Rule::VoteKeptInTerm])
-    }
-
-    pub(super) fn check_granted_vote(
-        &mut self,
-        id: NameId,
-        received: &UnansweredRequest,
-    ) -> CheckResult {
-        let TracedRequest { from: candidate, term, named_entry: last_entry, .. } = received.request;
-        self.cast_vote(id, term, candidate, received.line)?;
-        // A vote may be repeated after the winner has added to the voter's log.
-        if !received.floor.log.is_more_up_to_date(last_entry)
-            || self.servers[&id].leader_term >= term
-        {
-            return Ok(());
-        }
-        let candidate = self.names.of(candidate);
-        let offence = "votes for a candidate whose log is less up to date than its own should be";
-        let is_as_long = last_entry.index >= received.floor.log.index;
-        let verdict = self.verdict(id, offence, &format!("votes for {candidate} in term {term}"));
-        let allows_vote = |cut_log: Position| !cut_log.is_more_up_to_date(last_entry);
-        let verdict = self
-            .blame_explaining_step(verdict, id, received.floor, allows_vote)
-            .citing(
-                received.request.line,
-                format!("{candidate} asks for votes with {}", self.numbering.log(last_entry)),
-            )
-            .blaming_if(is_as_long, [Rule::LastTermFirst])
-            .blaming([Rule::CandidateUpToDate]);
-        Err(self.explain_loss(verdict, id, received.floor, received.floor.log.index))
     }
 
     pub(super) fn on_vote_arrival(

@@ -5,7 +5,7 @@ use super::logs::Position;
 use super::losses::CORRUPT_LOG_RULES;
 use super::rejections::OpenRejection;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::{Floor, Repeat, Suspect, TermAtLine, UnadoptedTerm, UnansweredRequest};
+use super::server::{Floor, Proof, Repeat, Suspect, TermAtLine, UnadoptedTerm, UnansweredRequest};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::judge::record::{Index, NameId, ReplyBody, RequestKind};
 use crate::judge::report::TraceVerdict;
@@ -36,7 +36,7 @@ impl TraceFacts {
                 let (server, logs) = self.server_and_logs(id);
                 server.raise_upper_bounds(&received.request, logs);
             }
-            RequestKind::Vote if is_accepted => self.check_granted_vote(id, received)?,
+            RequestKind::Vote if is_accepted => self.record_grant(id, received)?,
             RequestKind::Vote => self.record_refused_vote(id, received, reply),
             _ if is_accepted => self.check_acceptance(id, received, body)?,
             RequestKind::Append => self.check_rejection(id, received, body)?,
@@ -180,7 +180,7 @@ impl TraceFacts {
                     line,
                     proved_log: confirmed,
                     since: received.line,
-                    as_leader: false,
+                    proof: Proof::Confirmed,
                     had_conflict: had_conflict || keeps_conflict,
                 };
                 server.tolerated_rejection_at = None;

@@ -5,7 +5,7 @@ use super::entry_indexes::MisplacedEntry;
 use super::logs::Position;
 use super::losses::CORRUPT_LOG_RULES;
 use super::sent_messages::TracedRequest;
-use super::server::{Floor, UnadoptedTerm};
+use super::server::UnadoptedTerm;
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::judge::causes::LikelyCause;
 use crate::judge::record::{Index, NameId, RequestBody, RequestKind, Term, TraceLine};
@@ -212,19 +212,9 @@ impl TraceFacts {
             .campaigns
             .get(&term)
             .is_none_or(|campaign| server.restart_after(campaign.line).is_some());
-        let is_current = server.leader_term <= term
-            && server.highest_sent.term <= term
-            && server.start.is_some();
-        if is_current && !may_have_restarted && request.min_log.index > server.floor.log.index {
-            let log = request.min_log;
-            server.floor = Floor {
-                log,
-                line,
-                proved_log: log,
-                since: line,
-                as_leader: true,
-                had_conflict: false,
-            };
+        // A higher term alone deletes no entries, so a request that is sent late still counts.
+        if !server.has_leader_after(term) && server.start.is_none_or(|_| !may_have_restarted) {
+            server.record_sent_log(request.min_log, line);
         }
         let commit = if request.kind == RequestKind::Snapshot { 0 } else { request.commit };
         self.announce_commit(id, term, commit)

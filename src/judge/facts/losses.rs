@@ -4,7 +4,7 @@
 use super::accusation::Accusation;
 use super::gaps::Gap;
 use super::logs::Position;
-use super::server::{Floor, Suspect, UnansweredRequest};
+use super::server::{Floor, Proof, Suspect, UnansweredRequest};
 use super::{JudgingEnd, TraceFacts};
 use crate::judge::record::{Index, NameId, RequestKind, TraceLine};
 use crate::judge::report::TraceVerdict;
@@ -70,7 +70,13 @@ impl TraceFacts {
     ) -> JudgingEnd {
         let server = &self.servers[&id];
         let name = self.names.of(id);
-        let verb = if floor.as_leader { "leads and sends" } else { "confirms" };
+        let verb = match floor.proof {
+            Proof::Confirmed => "confirms",
+            Proof::Sent => "leads and sends",
+            Proof::Committed => "counts its own copy to commit",
+            Proof::Applied => "applies",
+            Proof::Campaigned => "asks for votes with",
+        };
         let mut verdict = verdict
             .citing(floor.line, format!("{name} {verb} {}", self.numbering.log(floor.proved_log)));
         // If the verdict already has a likelier cause, earlier steps are cited as evidence but not marked as the
@@ -96,7 +102,7 @@ impl TraceFacts {
         let may_have_corrupt_log = floor.had_conflict || (has_mixed_log && blames_no_step);
         let has_won_since =
             server.campaigns.range(floor.log.term..).any(|(_, campaign)| campaign.has_won);
-        let has_led = floor.as_leader || (blames_no_step && has_won_since);
+        let has_led = floor.proof == Proof::Sent || (blames_no_step && has_won_since);
         let has_no_cause = verdict.causes.is_empty() && !floor.had_conflict;
         verdict = verdict
             .blaming_if(has_no_cause, [Rule::TruncateOnlyOnConflict])
@@ -110,8 +116,13 @@ impl TraceFacts {
             verdict = self.blame_stale_success(verdict, id, line);
         }
         let entry = self.numbering.entry(lost_entry);
-        let event =
-            format!("an append or a snapshot reaches it from a later leader that lacks {entry}");
+        let event = match floor.proof {
+            Proof::Committed => format!("it restarts, and that a majority without it has {entry}"),
+            Proof::Applied => format!("it restarts after it applies {entry}"),
+            _ => {
+                format!("an append or a snapshot reaches it from a later leader that lacks {entry}")
+            }
+        };
         accuse_about_logs(self.accuse_unless(verdict, id, &event))
     }
 

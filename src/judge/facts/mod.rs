@@ -5,9 +5,9 @@
 //! request may have been built long before its `send` line. A reply may be handled long after it arrives, or never. If any
 //! such timing makes a line legal, the server is not accused.
 //!
-//! This file dispatches events. [`elections`], [`leading`], [`following`], [`commits`], [`applies`] and [`apply_order`]
-//! have the checks; [`server`], [`logs`] and [`sent_messages`] hold their data. [`accusation`] records what a verdict
-//! assumes.
+//! This file dispatches events. [`elections`], [`grants`], [`leading`], [`following`], [`commits`], [`applies`] and
+//! [`apply_order`] have the checks; [`server`], [`logs`] and [`sent_messages`] hold their data. [`accusation`] records what
+//! a verdict assumes.
 
 pub mod accusation;
 mod applies;
@@ -18,6 +18,7 @@ mod elections;
 mod entry_indexes;
 mod following;
 pub mod gaps;
+mod grants;
 mod leading;
 pub mod logs;
 mod losses;
@@ -80,6 +81,8 @@ pub struct TraceFacts {
     pub coverage: Coverage,
     runs: Runs,
     open_rejections: Vec<OpenRejection>,
+    /// A wrong vote that gets a certain verdict if its candidate goes on to lead.
+    deferred_grant: Option<Box<Accusation>>,
     stalls: Stalls,
     /// At most one note per topic.
     notes: BTreeMap<&'static str, Note>,
@@ -91,9 +94,9 @@ impl TraceFacts {
     pub fn judge_event(&mut self, line: TraceLine, event: &TraceEvent) -> CheckResult {
         self.line = line;
         self.message = None;
-        let mut result = self.dispatch_event(event).and_then(|()| self.check_overdue_rejection());
+        let mut result = self.dispatch_event(event).and_then(|()| self.check_overdue_accusation());
         if let Err(JudgingEnd::Broken(accusation)) = &mut result {
-            if let Some(earlier) = self.open_rejection() {
+            if let Some(earlier) = self.deferred_accusation() {
                 **accusation = earlier.clone();
             }
             self.add_stale_term_cause(&mut accusation.verdict);
@@ -121,8 +124,12 @@ impl TraceFacts {
             TraceEvent::Members { server, ref voters } => self.change_members(server, voters)?,
             TraceEvent::Apply { server, index, content, has_crashed } => {
                 self.apply(server, index, content, has_crashed)?;
+                self.check_grant(server)?;
             }
-            TraceEvent::Send(ref message) if message.from != message.to => self.send(message)?,
+            TraceEvent::Send(ref message) if message.from != message.to => {
+                self.send(message)?;
+                self.check_grant(message.from)?;
+            }
             TraceEvent::Receive(ref message) if message.from != message.to => {
                 self.receive(message)?;
             }

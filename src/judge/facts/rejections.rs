@@ -21,12 +21,13 @@ pub struct OpenRejection {
 impl TraceFacts {
     /// The oldest deferred accusation that no line has refuted. It becomes the verdict if the trace ends, another check
     /// fails, or [`WAIT_LINES_MAX`] lines pass.
-    pub fn open_rejection(&self) -> Option<&Accusation> {
-        self.open_rejections.first().map(|rejection| &*rejection.accusation)
+    pub fn deferred_accusation(&self) -> Option<&Accusation> {
+        let rejection = self.open_rejections.first().map(|rejection| &*rejection.accusation);
+        rejection.into_iter().chain(self.deferred_grant.as_deref()).min_by_key(|it| it.verdict.line)
     }
 
-    pub(super) fn check_overdue_rejection(&self) -> CheckResult {
-        match self.open_rejection() {
+    pub(super) fn check_overdue_accusation(&self) -> CheckResult {
+        match self.deferred_accusation() {
             Some(accusation)
                 if self.line.order > accusation.verdict.line.order + WAIT_LINES_MAX =>
             {

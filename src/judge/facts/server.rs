@@ -27,21 +27,42 @@ pub struct TermAtLine {
     pub line: TraceLine,
 }
 
+/// How a server has shown that it has a log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Proof {
+    /// It accepted an append.
+    #[default]
+    Confirmed,
+    /// It sent an append as leader.
+    Sent,
+    /// It committed the last entry as leader, and needed its own copy for the majority.
+    Committed,
+    Applied,
+    /// It named the last entry in a vote request.
+    Campaigned,
+}
+
 /// A log that a server must hold.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Floor {
     pub log: Position,
     /// The line that proves it.
     pub line: TraceLine,
-    /// The log that the server confirmed or sent in `line`. `log` is a prefix of it: a later leader may have replaced
+    /// The log that the server showed in `line`. `log` is a prefix of it: a later leader may have replaced
     /// the rest.
     pub proved_log: Position,
     /// The server had `proved_log` at some moment between `since` and `line`.
     pub since: TraceLine,
-    /// Whether the server sent these entries as leader, rather than confirmed them as follower.
-    pub as_leader: bool,
+    pub proof: Proof,
     /// Whether these entries may have replaced conflicting ones.
     pub had_conflict: bool,
+}
+
+impl Floor {
+    /// A floor that one line proves.
+    pub fn shown(log: Position, line: TraceLine, proof: Proof) -> Self {
+        Self { log, line, proved_log: log, since: line, proof, had_conflict: false }
+    }
 }
 
 /// A request that has arrived. It takes effect at some moment before its reply.
@@ -50,7 +71,7 @@ pub struct UnansweredRequest {
     pub key: ValueHash,
     pub request: TracedRequest,
     pub line: TraceLine,
-    /// Copies of the server's fields at the arrival. They are lower bounds on its term and its log until it replies.
+    /// These begin as copies of the server's fields. They are lower bounds on its term and its log until it replies.
     pub highest_sent: TermAtLine,
     pub floor: Floor,
     /// Whether a reply without an id may already have answered this request, so that a different one is still waiting.
@@ -74,6 +95,17 @@ pub struct Vote {
     pub line: TraceLine,
     /// The candidate had won already, and the server had heard from it as leader.
     pub is_for_leader: bool,
+}
+
+/// A vote for another server.
+#[derive(Clone, Copy, Debug)]
+pub struct Grant {
+    pub request: TracedRequest,
+    /// The floor that the request had while it waited.
+    pub floor: Floor,
+    /// The lines of the request's arrival and of the reply.
+    pub arrival: TraceLine,
+    pub line: TraceLine,
 }
 
 /// A reply that lets the leader of `term` raise the sender's match index to `index`.
@@ -185,6 +217,12 @@ pub struct TracedServer {
     pub floor: Floor,
     /// The floor without a leader's own entries, which it may send before it saves them.
     pub saved_floor: Floor,
+    /// The last entry that it has applied since it started, and the last one that it has committed with its own saved copy.
+    /// No leader replaces these.
+    pub applied_floor: Floor,
+    pub committed_floor: Floor,
+    /// The request that it last granted a vote to, for as long as later lines can show the log that it voted with.
+    pub open_grant: Option<Grant>,
     /// Its log is a prefix of one of these, apart from entries whose leader the trace does not show.
     pub ceiling: Vec<Position>,
     /// The latest accepted append that ruled out one of the logs in `ceiling`.
@@ -251,6 +289,18 @@ impl TracedServer {
         }
     }
 
+    /// Raises the floors to a log that the server sends as leader. If the trace does not show its starts, an unseen restart
+    /// may lose that log, but not before the replies to the vote requests that are waiting now.
+    pub fn record_sent_log(&mut self, log: Position, line: TraceLine) {
+        let votes = self.unanswered.iter_mut().filter(|it| it.request.kind == RequestKind::Vote);
+        let own_floor = self.start.map(|_| &mut self.floor);
+        for floor in votes.map(|received| &mut received.floor).chain(own_floor) {
+            if log.index > floor.log.index {
+                *floor = Floor::shown(log, line, Proof::Sent);
+            }
+        }
+    }
+
     pub fn record_received_term(&mut self, term: Term, line: TraceLine) {
         if term > self.highest_received.term {
             self.highest_received = TermAtLine { term, line };
@@ -268,11 +318,14 @@ impl TracedServer {
         if wiped {
             self.highest_sent = TermAtLine::default();
             self.saved_floor = Floor::default();
+            self.committed_floor = Floor::default();
             self.wiped_at = Some(line);
             self.wiped_votes.extend(std::mem::take(&mut self.votes));
             self.campaigns.clear();
         }
         self.floor = self.saved_floor;
+        self.applied_floor = Floor::default();
+        self.open_grant = None;
         if is_restart {
             self.add_suspect(line, Suspect::Restart);
         }
@@ -288,6 +341,18 @@ impl TracedServer {
 
     pub fn has_ever_won(&self) -> bool {
         self.campaigns.values().any(|campaign| campaign.has_won)
+    }
+
+    /// Whether its log may have changed under the leader of a term above `term`, which may be the server itself.
+    pub fn has_leader_after(&self, term: Term) -> bool {
+        self.leader_term > term || self.campaigns.range(term + 1..).any(|(_, later)| later.has_won)
+    }
+
+    /// The log in its vote requests of a term. It keeps that log until it restarts or hears from a leader.
+    pub fn campaign_floor(&self, term: Term) -> Option<Floor> {
+        let campaign = self.campaigns.get(&term)?;
+        let is_kept = self.restart_after(campaign.line).is_none() && self.leader_term < term;
+        is_kept.then(|| Floor::shown(campaign.last_entry, campaign.line, Proof::Campaigned))
     }
 
     /// Whether it may be the only voter, which needs no messages to lead and to commit.

@@ -210,16 +210,8 @@ fn proved_floor(server: &TracedServer) -> Position {
     if server.is_down {
         return server.saved_floor.log;
     }
-    // A candidate keeps the log in its vote request until it hears from a leader.
-    let term = server.highest_sent.term;
-    if let Some(campaign) = server.campaigns.get(&term)
-        && server.restart_after(campaign.line).is_none()
-        && server.leader_term < term
-        && campaign.last_entry.index > server.floor.log.index
-    {
-        return campaign.last_entry;
-    }
-    server.floor.log
+    let as_candidate = server.campaign_floor(server.highest_sent.term);
+    as_candidate.filter(|it| it.log.index > server.floor.log.index).unwrap_or(server.floor).log
 }
 
 /// A leader's own log has no known end, so it is shown as far as that leader's messages reveal it.
