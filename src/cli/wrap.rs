@@ -1,8 +1,8 @@
 //! Word wrapping for help pages and other prose.
 
 use super::output::Output;
+use granary::tui::pen::columns;
 use granary::tui::sheets::wrap_beside;
-use unicode_width::UnicodeWidthStr;
 
 /// The maximum width of help.
 pub const HELP_COLUMNS: u16 = 80;
@@ -20,12 +20,17 @@ pub fn paragraph(prefix: &str, text: &str, out: &mut Output) {
     }
 }
 
+/// The terminal columns that `text` takes once it is escaped, measured as in the window.
+pub fn width_of(text: impl AsRef<str>) -> usize {
+    columns(text.as_ref()).into()
+}
+
 /// Pads `text` with spaces to `width` terminal columns.
 pub fn padded(text: &str, width: usize) -> String {
-    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
+    format!("{text}{}", " ".repeat(width.saturating_sub(width_of(text))))
 }
 
 /// Appends an entry of a definition list: `name`, padded to `name_columns`, with `text` wrapped beside it.
 pub fn definition(name: &str, name_columns: usize, text: &str, lines: &mut Vec<String>) {
-    lines.extend(wrapped(&format!("  {name:name_columns$}"), text));
+    lines.extend(wrapped(&format!("  {}", padded(name, name_columns)), text));
 }

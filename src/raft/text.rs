@@ -11,6 +11,8 @@
 #[cfg(feature = "sim")]
 pub(crate) mod checksum;
 mod decoder;
+#[cfg(feature = "sim")]
+pub(crate) mod glyphs;
 mod shaping;
 
 use std::borrow::Cow;

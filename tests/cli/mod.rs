@@ -31,5 +31,6 @@ mod unusual_arguments;
 mod user_files;
 mod user_text;
 mod wal;
+mod widths;
 #[cfg(windows)]
 mod windows;

@@ -7,7 +7,7 @@ use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources;
 use crate::cli::values;
-use crate::cli::wrap::{padded, paragraph};
+use crate::cli::wrap::{padded, paragraph, width_of};
 use anyhow::{Context, Result, anyhow};
 use clap::{Args, ValueHint};
 use granary::explain::logs::{
@@ -18,7 +18,6 @@ use granary::text::visible;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::ffi::OsString;
-use unicode_width::UnicodeWidthStr;
 
 records! {
     "logs", "The answers about some logs. `logs` has the terms of each server's entries, and `labels` the label that it was \
@@ -195,7 +194,7 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         let has_same_kind = |other: &&Row| {
             std::mem::discriminant(&other.subject) == std::mem::discriminant(&row.subject)
         };
-        match rows.iter().filter(has_same_kind).map(|row| row.label.width()).max() {
+        match rows.iter().filter(has_same_kind).map(|row| width_of(&row.label)).max() {
             Some(width @ 1..) => {
                 out.line(&format!("  {}  {}", padded(&row.label, width), row.text));
             }
@@ -224,11 +223,12 @@ fn print_repair(logs: &Logs, repair: &Repair, out: &mut Output) {
         out.line(&repair.assumption);
     }
     let followers = || repair.followers.iter();
-    let name_width = followers().map(|row| logs.name(row.server).width()).max().unwrap_or_default();
-    let checks_width = followers().map(|row| row.checks.len()).max().unwrap_or_default();
+    let name_width =
+        followers().map(|row| width_of(logs.name(row.server))).max().unwrap_or_default();
+    let checks_width = followers().map(|row| width_of(&row.checks)).max().unwrap_or_default();
     for FollowerRepair { server, checks, changes, .. } in followers() {
         let name = padded(&logs.name(*server), name_width);
-        out.line(&format!("  {name}  {checks:checks_width$}  {changes}"));
+        out.line(&format!("  {name}  {}  {changes}", padded(checks, checks_width)));
     }
     for conclusion in &repair.conclusions {
         out.line(conclusion);

@@ -1,10 +1,9 @@
 //! Lays out the pages of the manual as plain text.
 
-use crate::cli::wrap::{HELP_COLUMNS, wrapped};
+use crate::cli::wrap::{HELP_COLUMNS, padded, width_of, wrapped};
 pub use granary::tui::manual::PAGES;
 use granary::tui::manual::{Block, blocks};
 use granary::tui::sheets::wrap_beside;
-use std::fmt::Write as _;
 
 const INDENT: &str = "    ";
 /// The spaces between two columns of a table.
@@ -52,7 +51,7 @@ pub fn table(topic: &str, heading: &str) -> Option<Vec<Vec<String>>> {
 /// Appends a code block, indented unless it fits the page only without the indent. Code is never wrapped, so that it
 /// can be pasted.
 fn push_code(lines: &[&str], output: &mut Vec<String>) {
-    let width = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
+    let width = lines.iter().map(width_of).max().unwrap_or(0);
     let columns = usize::from(HELP_COLUMNS);
     let indent = if width <= columns && width + INDENT.len() > columns { "" } else { INDENT };
     output.extend(lines.iter().map(|line| format!("{indent}{line}")));
@@ -67,7 +66,7 @@ fn push_table(mut rows: Vec<Vec<String>>, output: &mut Vec<String>) {
     let last_column = rows[0].len() - 1;
     let mut widths = Vec::new();
     for column in 0..last_column {
-        let longest_cell = rows.iter().map(|row| row[column].chars().count()).max();
+        let longest_cell = rows.iter().map(|row| width_of(&row[column])).max();
         widths.push(longest_cell.unwrap_or(0) + COLUMN_GAP);
     }
     let indent: usize = widths.iter().sum();
@@ -75,7 +74,7 @@ fn push_table(mut rows: Vec<Vec<String>>, output: &mut Vec<String>) {
     for row in &rows {
         let mut prefix = String::new();
         for (cell, width) in row.iter().zip(&widths) {
-            let _ = write!(prefix, "{cell:width$}");
+            prefix.push_str(&padded(cell, *width));
         }
         output.extend(wrap_beside(&prefix, &row[last_column], width));
     }

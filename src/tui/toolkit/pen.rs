@@ -3,7 +3,7 @@
 //! It truncates text that does not fit, marks the cut, and escapes unsafe characters. It writes cells in place, and plain
 //! text needs no allocation. Panes use the pen and [`super::theme`] instead of touching cells.
 
-use super::glyphs::{char_width, glyphs, symbol_width};
+use super::glyphs::{char_width, glyphs, symbol_width, width};
 use super::theme::Theme;
 use crate::raft::text::visible;
 use crate::sim::explain::wording::names::cut_outside_numbers;
@@ -225,8 +225,7 @@ pub fn columns(text: &str) -> u16 {
     if is_plain(text) {
         return cells(text.len());
     }
-    let width = glyphs(&visible(text)).map(|(_, width)| width).sum::<usize>();
-    cells(width)
+    cells(width(text))
 }
 
 /// Whether a text is printable ASCII, and so safe and one column per byte.

@@ -7,7 +7,7 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
-use crate::cli::wrap::padded;
+use crate::cli::wrap::{padded, width_of};
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use class::{Class, Entry, Kind};
@@ -16,7 +16,6 @@ use granary::text::visible;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::Path;
-use unicode_width::UnicodeWidthStr;
 
 records! {
     "grade", "The result of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the \
@@ -138,8 +137,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
 
 /// The width of the longest name that does not exceed [`NAME_COLUMNS_MAX`].
 fn column_width(names: impl Iterator<Item = impl AsRef<str>>) -> usize {
-    let widths = names.map(|name| name.as_ref().width());
-    widths.filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
+    names.map(width_of).filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
 }
 
 fn csv_row(line: &GradeLine<'_>, separator: char) -> String {

@@ -3,6 +3,7 @@
 use super::files::{JudgedTrace, command_line};
 use super::options::FieldArgs;
 use crate::cli::output::Output;
+use crate::cli::wrap::{padded, width_of};
 use granary::judge::{Note, TraceLine, TraceOutcome, TraceVerdict};
 use granary::tui::sheets::wrap_hanging;
 
@@ -195,8 +196,8 @@ fn print_paragraph(text: &str, out: &mut Output) {
 /// Lines of the trace with their texts, in two columns.
 fn print_lines(trace: &JudgedTrace, rows: &[(Option<TraceLine>, String)], out: &mut Output) {
     let label = |line: &Option<TraceLine>| line.map(|line| trace.label(line)).unwrap_or_default();
-    let width = rows.iter().map(|(line, _)| label(line).chars().count()).max().unwrap_or(0);
+    let width = rows.iter().map(|(line, _)| width_of(label(line))).max().unwrap_or(0);
     for (line, text) in rows {
-        out.line(&format!("    {:width$}  {text}", label(line)));
+        out.line(&format!("    {}  {text}", padded(&label(line), width)));
     }
 }

@@ -1,13 +1,12 @@
 //! The table on a worksheet that shows each server's role, term, commit index and log.
 
-use crate::cli::wrap::{HELP_COLUMNS, padded};
+use crate::cli::wrap::{HELP_COLUMNS, padded, width_of};
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::{Index, NodeSet};
 use granary::log::Entry;
 use granary::log::wire::decode_command;
 use granary::play::condition::role_word;
 use granary::text::visible_bytes;
-use unicode_width::UnicodeWidthStr;
 
 const INDENT: &str = "     ";
 const COLUMN_GAP: &str = "  ";
@@ -61,7 +60,7 @@ fn table(
     let mut block = empty_block.clone();
     for column in &columns {
         let wider = with_column(&block, column, gap);
-        if wider[0].width() > usize::from(HELP_COLUMNS) + gap.len() {
+        if width_of(&wider[0]) > usize::from(HELP_COLUMNS) + gap.len() {
             lines.append(&mut block);
             lines.extend([String::new(), format!("{INDENT}The logs continue:")]);
             block = with_column(&empty_block, column, gap);
@@ -77,7 +76,7 @@ fn table(
 }
 
 fn with_column(block: &[String], column: &Column, gap: &str) -> Vec<String> {
-    let width = column.iter().map(|cell| cell.width()).max().unwrap_or_default();
+    let width = column.iter().map(width_of).max().unwrap_or_default();
     let rows = block.iter().zip(column);
     rows.map(|(row, cell)| format!("{row}{}{gap}", padded(cell, width))).collect()
 }

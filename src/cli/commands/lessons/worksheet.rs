@@ -6,7 +6,7 @@ use super::question::{print_blank, print_choices, print_question};
 use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
-use crate::cli::wrap::{HELP_COLUMNS, padded};
+use crate::cli::wrap::{HELP_COLUMNS, padded, width_of};
 use anyhow::{Result, bail};
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::Index;
@@ -15,7 +15,6 @@ use granary::session::Simulation;
 use granary::session::course::practice;
 use granary::session::saved::saving::shell_word;
 use granary::session::simulation::OpenPlay;
-use unicode_width::UnicodeWidthStr;
 
 /// Column widths for the current logs, and for each continuation that students fill in.
 const NOW_COLUMNS: usize = 26;
@@ -58,7 +57,7 @@ fn has_questions(play: &Play) -> bool {
 fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let title = play.title.clone().unwrap_or_else(|| name.to_owned());
     let name_field = format!("Name: {}", "_".repeat(NAME_BLANK_COLUMNS));
-    let used_columns = title.chars().count() + name_field.len();
+    let used_columns = width_of(&title) + name_field.len();
     let gap = usize::from(HELP_COLUMNS).saturating_sub(used_columns).max(NAME_GAP_MIN);
     out.line(&format!("{title}{}{name_field}", " ".repeat(gap)));
     if practice::is_problem(&play) {
@@ -134,7 +133,7 @@ fn print_logs(view: ClusterView<'_>, out: &mut Output) {
         node.log().iter().map(|entry| entry_text(view, entry)).collect::<Vec<_>>().join("  ")
     };
     let logs: Vec<_> = view.nodes().map(log_text).collect();
-    let now_columns = logs.iter().map(|log| log.width()).fold(NOW_COLUMNS, usize::max);
+    let now_columns = logs.iter().map(width_of).fold(NOW_COLUMNS, usize::max);
     let later_columns = LATER_COLUMNS.saturating_sub((now_columns - NOW_COLUMNS).div_ceil(2));
     let later_columns = later_columns.max(SECOND_HEADING.len());
     out.line("");

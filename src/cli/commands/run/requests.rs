@@ -3,6 +3,7 @@
 use super::records::RequestLine;
 use crate::cli::commands::wal::describe::{describe_command, describe_key};
 use crate::cli::json::Pairs;
+use crate::cli::wrap::{padded, width_of};
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
 use granary::node::MemberChange;
@@ -11,7 +12,6 @@ use granary::play::verbs::request_text;
 use granary::session::{RequestLog, RequestRecord};
 use granary::text::{for_json, hex_unless_text};
 use serde_json::Value;
-use std::fmt::Write as _;
 
 const HEADING: [&str; 7] = ["request", "server", "asked", "answered", "entry", "answer", "command"];
 
@@ -20,13 +20,13 @@ pub fn table(log: &RequestLog) -> Vec<String> {
     let mut rows = vec![HEADING.map(str::to_owned)];
     rows.extend(log.iter().map(row));
     let last_column = HEADING.len() - 1;
-    let column_width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
+    let column_width = |column: usize| rows.iter().map(|row| width_of(&row[column])).max();
     let widths: Vec<_> = (0..last_column).filter_map(column_width).collect();
     let mut lines = Vec::new();
     for row in &rows {
         let mut line = String::new();
         for (cell, width) in row.iter().zip(&widths) {
-            let _ = write!(line, "{cell:width$}  ");
+            line.push_str(&padded(cell, width + 2));
         }
         line.push_str(&row[last_column]);
         lines.push(line);

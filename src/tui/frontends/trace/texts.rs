@@ -44,11 +44,13 @@ impl Rows {
         let label_of =
             |line: Option<TraceLine>| line.map(|line| window.line_label(line)).unwrap_or_default();
         let label_width =
-            citations.iter().map(|(line, _)| label_of(*line).chars().count()).max().unwrap_or(0);
+            citations.iter().map(|(line, _)| columns(&label_of(*line))).max().unwrap_or(0);
         for (line, text) in citations {
             let is_current = window.last_step().is_some_and(|step| Some(step.line) == *line);
             let style = if is_current { theme.loud().bold() } else { theme.text() };
-            let label = Span::styled(format!("{:>label_width$}  ", label_of(*line)), theme.label());
+            let label = label_of(*line);
+            let indent = " ".repeat((label_width - columns(&label)).into());
+            let label = Span::styled(format!("{indent}{label}  "), theme.label());
             self.item(&label, text, style);
         }
     }

@@ -6,10 +6,10 @@ use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::Members;
 use crate::raft::node::{Role, Rules, Tally};
+use crate::raft::text::glyphs::width;
 use crate::sim::explain::facts::makes_leader_stale;
 use std::collections::BTreeMap;
 use std::fmt;
-use unicode_width::UnicodeWidthStr;
 
 pub(crate) const SERVERS_MAX: usize = 9;
 pub(crate) const ENTRIES_MAX: u64 = 100;
@@ -273,9 +273,9 @@ impl Logs {
     fn table_with(&self, name: impl Fn(NodeId) -> String) -> Vec<String> {
         let mut lines = vec![String::new()];
         lines.extend(self.servers().map(name));
-        let name_width = lines.iter().map(|name| name.width()).max().unwrap_or_default();
+        let name_width = lines.iter().map(|name| width(name)).max().unwrap_or_default();
         for line in &mut lines {
-            line.push_str(&" ".repeat(name_width + 2 - line.width()));
+            line.push_str(&" ".repeat(name_width + 2 - width(line)));
         }
         for position in 0..self.longest_length().max(1) {
             let mut column = vec![format!("#{}", position + 1)];
@@ -284,9 +284,9 @@ impl Logs {
                 None if position == 0 => "-".to_owned(),
                 None => String::new(),
             }));
-            let width = column.iter().map(String::len).max().unwrap_or_default() + 1;
+            let cell_width = column.iter().map(|cell| width(cell)).max().unwrap_or_default() + 1;
             for (line, cell) in lines.iter_mut().zip(column) {
-                line.push_str(&" ".repeat(width - cell.len()));
+                line.push_str(&" ".repeat(cell_width - width(&cell)));
                 line.push_str(&cell);
             }
         }
