@@ -24,6 +24,11 @@ fn the_first_answer_has_what_an_operator_must_type_or_know() {
         ("the server refuses to start", "--moved"),
         ("how much ram does a server need", "eight times"),
         ("which redis commands work", "MGET"),
+        ("NOAUTH Authentication required", "granary/sN/password"),
+        ("redis-cli asks for a password", "REDISCLI_AUTH"),
+        ("CLUSTERDOWN on a new cluster", "all its founders"),
+        ("new-run refuses", "log or snapshot is damaged"),
+        ("how do I move a real server", "keeps a copy"),
         ("deploy across three hosts", "granary/cluster"),
     ] {
         let lines = search_help(question, 1000);

@@ -183,6 +183,42 @@ fn a_question_how_to_do_something_in_raft_itself_still_gets_the_theory() {
 }
 
 #[test]
+fn a_link_that_works_one_way_is_told_from_other_sending_and_receiving() {
+    let title = "only some links fail";
+    assert_first_results(&[
+        ("leader can send but not receive", title),
+        ("the leader can send messages but cannot receive any", title),
+        ("follower can receive but not send", title),
+        ("a node can only send", title),
+        ("messages only go one way", title),
+        ("inbound packets blocked but outbound work", title),
+        ("traffic flows from s1 to s2 but not back", title),
+        ("followers hear the leader, but the leader does not hear them", title),
+        ("how do I make a one-way cut", "How do I split the network"),
+        ("what does a follower do when it receives a snapshot", "send its snapshot"),
+        ("client sends a write but never receives an answer", "a client gets no answer"),
+        ("does the leader only send heartbeats", "What is a heartbeat"),
+    ]);
+}
+
+#[test]
+fn an_answer_that_lists_cases_has_the_rarer_ones_too() {
+    for (question, cases) in [
+        ("When is the election timer reset?", &["steps down", "snapshot", "pre-vote"][..]),
+        ("does a candidate that steps down restart its timer", &["higher term alone"]),
+        ("when does a deposed leader start its election timer", &["a leader steps down"]),
+        ("When does a follower delete entries?", &["snapshot"]),
+        ("When does an election start?", &["handed the leadership"]),
+        ("When does a server grant its vote?", &["check-quorum"]),
+        ("Why was my request refused?", &["is down", "handing over"]),
+        ("Which messages does Raft use?", &["PreVote", "TimeoutNow"]),
+    ] {
+        let lines = search_help(question, 1000);
+        assert!(cases.iter().all(|case| lines[2].contains(case)), "{question}: {lines:#?}");
+    }
+}
+
+#[test]
 fn questions_about_a_lost_election_have_answers() {
     assert_first_results(&[
         ("does a candidate lower its term after losing", "lower its term"),
@@ -323,7 +359,7 @@ fn the_topic_of_a_question_counts_more_than_its_verb() {
 #[test]
 fn a_fact_that_only_the_manual_has_is_found() {
     for (question, section, fact) in [
-        ("is there tls or a password", "Not supported (manual: servers)", "encryption"),
+        ("are inline commands supported", "Not supported (manual: servers)", "inline"),
         ("what is the maximum size of a value", "Limits", "1 MiB"),
         ("how do I stop a server cleanly", "Stopping a server", "SIGTERM"),
         ("can students cheat on the exercises", "Grade a folder", "own steps"),
@@ -564,6 +600,14 @@ fn what_the_answers_predict_happens() {
         (
             "until the winner is one that all can hear",
             "cut s1 s2; tick 400; expect s1 role=follower; reset counters; tick 400; expect sent *->* vote = 0",
+        ),
+        (
+            "keeps its followers quiet and commits nothing",
+            "cut s2->s1; cut s3->s1; cut s4->s1; submit s1 set x 1 as w; tick 99; expect all term=1; expect w = pending",
+        ),
+        (
+            "A leader that cannot send is replaced",
+            "cut s1->s2; cut s1->s3; cut s1->s4; cut s1->s5; tick 99; expect s1 role=follower",
         ),
         (
             "still has an older value",
