@@ -218,10 +218,16 @@ fn a_server_may_vote_for_the_leader_that_it_follows() {
                     && number(line, "term") == term
                     && line["body"]["vote_granted"] == true
             };
+            // A server that joins later is never asked, and a request to it would make it a voter of this election.
+            let asks = |line: &Value| {
+                is_sent(line, "request_vote")
+                    && line["src"] == run.lines[request]["src"]
+                    && line["dest"] == follower
+                    && number(line, "term") == term
+            };
             if done.insert((follower.to_string(), term))
                 && !run.lines[reply..].iter().any(votes)
-                && let Some(asking) =
-                    run.first_sent("request_vote", &run.lines[request]["src"], term)
+                && let Some(asking) = run.lines.iter().position(asks)
             {
                 run.add_call(asking, &follower, reply, json!({"vote_granted": true}));
             }
