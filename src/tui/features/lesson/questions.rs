@@ -51,6 +51,9 @@ fn warning_for(app: &App, page: Option<Page>) -> Option<&'static str> {
 fn task_warning(app: &App) -> &'static str {
     match app.simulation.attempt().map(|attempt| (attempt.has_solution(), attempt.is_done())) {
         Some((false, false)) => "your turn: W saves your hand-in",
+        Some((false, true)) if app.simulation.attempt().is_some_and(|it| !it.is_last_task()) => {
+            SOLVED_WARNING
+        }
         Some((false, true)) => "goal reached: W saves your hand-in",
         Some((true, true)) => SOLVED_WARNING,
         Some((true, false)) | None => TASK_WARNING,

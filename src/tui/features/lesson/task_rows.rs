@@ -65,7 +65,13 @@ fn done_text(attempt: &Attempt<'_>, action_count: usize, model_count: usize) -> 
         let verb = if model_count == 1 { "is" } else { "are" };
         return format!("Done, in {actions}. {model_count} {verb} enough.{change_remark}");
     }
-    let hand_in_hint = if attempt.has_solution() { "" } else { " W saves your hand-in." };
+    let hand_in_hint = if attempt.has_solution() {
+        ""
+    } else if attempt.is_last_task() {
+        " W saves your hand-in."
+    } else {
+        " Press n for the next goal."
+    };
     format!("Done, in {actions}.{change_remark}{hand_in_hint}")
 }
 
