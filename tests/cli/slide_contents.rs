@@ -39,7 +39,8 @@ fn the_title_says_how_to_turn_the_slides_and_explains_only_the_signs_in_use() {
         assert!(election.text.contains(words) && election.shows(words), "{words}: {election:?}");
     }
     assert!(!election.text.contains(['!', '╳', '☆']), "{election:?}");
-    let conflict = &slides(&save(after(5, CONFLICT).line("heal; tick 30"), "a.html"))[0];
+    let conflict =
+        &slides(&save(after(5, CONFLICT).line("cut s4 s5; tick; heal; tick 30"), "a.html"))[0];
     assert!(['!', '╳', '☆'].iter().all(|sign| conflict.text.contains(*sign)), "{conflict:?}");
     assert!(!slides_of("cluster 3; crash s1")[0].text.contains("no-op"));
 }

@@ -145,7 +145,7 @@ fn a_split_vote_is_not_announced_on_the_page_before_the_question() {
 #[test]
 fn the_lecture_draws_heartbeats_where_it_speaks_of_them() {
     let mut window = at_text("lecture", 13).sized(120, 30);
-    window.sees("s3 sends heartbeats").keys("V").sees("4 in flight");
+    window.sees("s3 sends heartbeats").keys("V").sees("4 heartbeats");
     assert_eq!(network_lines(&mut window).concat().matches("heartbeat").count(), 4);
 }
 

@@ -23,7 +23,7 @@ fn a_heartbeat_that_will_be_rejected_is_a_chip_except_at_a_question() {
     TestWindow::playing(&play)
         .keys("PgDn")
         .sees("And now?")
-        .sees("4 in flight")
+        .sees("4 heartbeats")
         .sees("•")
         .misses("#3?");
 }

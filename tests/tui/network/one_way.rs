@@ -7,6 +7,7 @@ use crate::support::window::scenarios::after;
 use granary::cluster::{ClusterView, Setup};
 use granary::ids::NodeId;
 use granary::session::Simulation;
+use granary::tui::theme::{Palette, Theme};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use std::collections::BTreeSet;
@@ -257,7 +258,11 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
             }
             let is_broken = !links.cut.is_empty() || !links.lost.is_empty();
             let shown = window.shown();
+            // A wall has crosses only without colours.
+            let colourless = Theme::new(Palette::Never, false);
+            let theme = std::mem::replace(&mut window.app.ui.preferences.theme, colourless);
             assert_eq!(count_in_network(&mut window, '╳') > 0, is_broken, "{shown}");
+            window.app.ui.preferences.theme = theme;
             if !is_broken && !links.held.is_empty() {
                 assert!(count_in_network(&mut window, '‖') > 0, "{shown}");
             }

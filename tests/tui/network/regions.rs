@@ -206,8 +206,15 @@ fn a_cut_within_a_group_is_marked_on_its_link() {
 }
 
 #[test]
+fn a_wall_has_crosses_only_without_colours() {
+    let mut window = after(5, "split 12|345");
+    window.misses("╳");
+    assert_eq!(window.without_colors().shown().matches('╳').count(), 2);
+}
+
+#[test]
 fn no_wall_is_drawn_while_a_message_will_still_cross_it() {
-    let mut window = after(3, "elect s1; lose s1->*; lose *->s1");
+    let mut window = after(3, "elect s1; lose s1->*; lose *->s1").without_colors();
     // At first each of the four directions has its own cross. The two walls have one each.
     assert_eq!(window.shown().matches('╳').count(), 4);
     assert_eq!(window.line("tick 3").shown().matches('╳').count(), 2);

@@ -40,7 +40,9 @@ fn the_count_has_one_form_and_appears_only_while_paused() {
     for (line, expected) in [
         ("elect s1", "Network 4 in flight"),
         ("elect s5; drop s5->* all; elect s1; tick", "Network 4 in flight"),
-        ("elect s1; settle; heartbeat s1", "Network 4 in flight"),
+        ("elect s1; settle; heartbeat s1", "Network 4 heartbeats"),
+        ("elect s1; settle; heartbeat s1; deliver s1->s2 heartbeat", "Network 4 heartbeats"),
+        ("elect s1; settle; heartbeat s1; elect s2", "Network 8 in flight"),
         ("elect s1; settle; crash s5; submit x=5; drop s1->s5 all", "Network 3 in flight"),
         ("elect s1; settle", "Network"),
     ] {
@@ -57,6 +59,8 @@ fn a_fault_is_named_even_if_that_leaves_no_room_for_the_count() {
     let line = "split s1 s2 s3 | s4 s5; elect s1";
     assert_eq!(title(&mut after(5, line)), "Network 123│45");
     assert_eq!(title(&mut after(5, line).sized(120, 30)), "Network 123│45 2 in flight");
+    let line = "split s1 s2 s3 | s4 s5; elect s1; settle; heartbeat s1";
+    assert_eq!(title(&mut after(5, line)), "Network 123│45");
 }
 
 #[test]
@@ -76,7 +80,7 @@ fn a_stop_of_n_has_no_dots_for_heartbeats_and_does_not_count_them() {
     assert_eq!(window.view().flight_count(), 4);
     assert_eq!((dot_count(&mut window), title(&mut window).as_str()), (0, "Network"));
     // They can still be chosen from the list.
-    assert_eq!(title(window.keys("Tab")), "Network 4 in flight");
+    assert_eq!(title(window.keys("Tab")), "Network 4 heartbeats");
     window.keys("Esc").press_until("s", |it| it.view().flight_count() == 4 && dot_count(it) == 4);
-    assert_eq!(title(&mut window), "Network 4 in flight");
+    assert_eq!(title(&mut window), "Network 4 heartbeats");
 }

@@ -1,7 +1,7 @@
 //! The heading of the Network pane: which links are faulty and, while the clock is paused, how many messages the ring
 //! shows.
 
-use super::message_signs::is_dot;
+use super::message_signs::{is_dot, is_routine};
 use super::regions::Regions;
 use crate::raft::transport::InFlight;
 use crate::sim::explain::links::{LinkFault, as_one_way, faults_of_one_kind};
@@ -45,8 +45,18 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
 fn counting(view: &View<'_>, count: impl FnOnce() -> usize) -> Heading {
     match is_clock_paused(view).then(count) {
         None | Some(0) => Heading::default(),
+        Some(count) if has_only_heartbeats(view) => {
+            Heading::counting(view.theme, words::count(count as u64, "heartbeat", "heartbeats"))
+        }
         Some(count) => Heading::counting(view.theme, format!("{count} in flight")),
     }
+}
+
+/// Their replies count too.
+fn has_only_heartbeats(view: &View<'_>) -> bool {
+    view.shows().viewpoint.is_none()
+        && view.cluster.flight_count() <= CLASSIFIED_MAX
+        && view.cluster.messages_in_flight().all(|flight| is_routine(view, flight))
 }
 
 /// How many messages in flight the signs on the ring stand for. Beside the list of messages, that is all of them.

@@ -61,7 +61,7 @@ pub(crate) enum SignLook {
 
 /// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log
 /// repair.
-fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
+pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
     let topic = view.topics().get(flight.number);
     match &flight.envelope.message {
         Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {

@@ -297,7 +297,8 @@ fn add_faults(
 ) -> Vec<(Point, LinkFault)> {
     let theme = view.theme;
     let cut_stroke = (theme.lost(), '#');
-    let crossings = ring.walls.crossings().filter(|_| !regions.is_preview);
+    // Only without its colour does a wall need a cross to be told from a trail.
+    let crossings = ring.walls.crossings().filter(|_| !regions.is_preview && !theme.has_fills());
     let mut marks: Vec<_> = crossings.map(|point| (point, LinkFault::Cut)).collect();
     let mut links = view.shown_faults();
     if !links.is_empty() {
