@@ -45,7 +45,7 @@ fn retries_whose_replies_are_lost_add_no_rows() {
 }
 
 #[test]
-fn a_repair_without_a_rejection_is_shown_from_the_retry_to_the_reply() {
+fn a_repair_without_a_rejection_is_shown_from_the_retry_until_the_logs_match() {
     let line =
         "elect s1; settle; crash s3; submit a=1; submit b=2; settle; restart s3; heartbeat s1";
     let mut window = window(&format!("cluster 3; {PAPER}"), line);
@@ -53,9 +53,10 @@ fn a_repair_without_a_rejection_is_shown_from_the_retry_to_the_reply() {
     assert!(window.row("s3").contains("▸2"), "{}", window.shown());
     window
         .line("deliver s1->s3")
+        .sees("ok: 1 = 1")
         .keys("Esc")
         .sees("s3's log now matches")
-        .sees("s3's #1 has term 1");
+        .misses("prevLogIndex");
     window.line("flush; submit c=3").misses("prevLogIndex");
     window
         .line("deliver s1->s2; deliver s2->s1")

@@ -189,7 +189,9 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     }
     let leader = view.shown_leader().filter(|leader| leader.id() != follower.id())?;
     let progress = leader.progress(follower.id())?;
-    if progress.is_probing() && !shows_timers(view) { Some(progress.next_index) } else { None }
+    // Once the follower has caught up, the repair is over, even if its reply is still in flight.
+    let is_over = !shows.has_own_pages && follower.log().last() == leader.log().last();
+    (progress.is_probing() && !shows_timers(view) && !is_over).then_some(progress.next_index)
 }
 
 /// Formats a candidate's votes as a meter, `▮▮▯`, or as `2/7` if a majority would not fit in the meter.

@@ -15,6 +15,7 @@ use crate::raft::node::{Event, Role};
 use crate::raft::transport::{AppendEntriesReply, AppendOutcome, InFlight, Message, MessageNumber};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
+use crate::sim::explain::conclusions::Rest;
 use crate::sim::explain::topics::Topic;
 use crate::sim::play::pointing::Pointer;
 use crate::tui::toolkit::theme::Theme;
@@ -253,7 +254,23 @@ impl LogChecks {
                 || (!check.is_heartbeat && all_checks.iter().any(is_repair_at_same_entry))
         };
         let checks: Vec<_> = all_checks.iter().filter(is_shown).copied().collect();
-        checks.iter().any(|check| check.is_repair).then(|| Self { leader: leader.id(), checks })
+        let has_repair = checks.iter().any(|check| check.is_repair);
+        Some(Self { leader: leader.id(), checks }).filter(|it| has_repair && !it.are_over(view))
+    }
+
+    /// Whether the checks have passed, and nothing follows from them any more. Their marks would stay on a cluster at rest.
+    /// A check is still shown while the clock runs, if the user has chosen its message, or if a page may be about it.
+    fn are_over(&self, view: &View<'_>) -> bool {
+        let last_entry = |id| view.cluster.node(id).map(|node| node.log().last());
+        let has_caught_up = |check: &LogCheck| {
+            check.prev_entry.is_match() && last_entry(check.follower) == last_entry(self.leader)
+        };
+        self.checks.iter().all(has_caught_up)
+            && !view.ui.is_running
+            && view.stepped_rpc().is_none()
+            && view.listed_message().is_none()
+            && Prose::topic(view).is_none()
+            && (Rest::of(view.cluster).is_some() || !view.facts.reach.has_majority(self.leader))
     }
 
     /// Returns the check that an append asks for, or that a rejection reports. `None` if the follower does not get as
@@ -287,7 +304,8 @@ impl LogChecks {
         let is_pointed_at = pointers.is_empty() || check.is_pointed_at(&pointers);
         let is_shown = (check.prev.index > Index::ZERO && is_pointed_at)
             || view.repair_checks().is_some_and(|repair| repair.has_follower(check.follower));
-        is_shown.then(|| Self { leader: leader.id(), checks: vec![check] })
+        Some(Self { leader: leader.id(), checks: vec![check] })
+            .filter(|it| is_shown && !it.are_over(view))
     }
 
     /// The append in flight that asks for the check that a page points at, if it points at only one.

@@ -29,7 +29,7 @@ fn deleted_entries_stay_in_their_columns_below_the_log() {
     let mut window = repaired().sized(120, 40);
     assert!(line_below(&mut window, "s1").ends_with("✗1  x=5   ✗1  y=6  ← s1 deleted these"));
     let (column, row) = window.position_of("✗1  x=5");
-    assert_eq!(window.position_of("#2 ").0, column + 1);
+    assert_eq!(window.position_of("#2  ").0, column + 1);
     let frame = window.frame();
     let is_struck = |x| frame[(x, row)].modifier.contains(Modifier::CROSSED_OUT);
     assert!(!is_struck(column + 1) && is_struck(column + 4));
@@ -140,7 +140,9 @@ fn now_has_room_for_the_reason_when_two_servers_delete_an_entry() {
 
 #[test]
 fn a_slide_is_headed_by_the_reason_for_the_deletion_and_not_by_the_check_that_passed() {
-    let mut window = repaired().sized(120, 40);
+    // The write is not committed yet, so the cluster is not at rest.
+    let line = format!("{CONFLICT}; crash s3; submit s2 z=7; {REPAIR}");
+    let mut window = after(3, &line).sized(120, 40);
     window.sees("prevLogIndex").keys("V z").misses("prevLogIndex");
     window.sees("s1 deleted x=5 and y=6 (#2-3). They were never committed");
 }
