@@ -2,13 +2,14 @@
 
 use super::{View, words};
 use crate::raft::command::Command;
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::conflict::partition_index;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The most characters that are shown of a value.
 const VALUE_CHARS_MAX: usize = 60;
@@ -29,12 +30,64 @@ pub enum StoreValue {
     Down,
 }
 
-/// The keys of all live servers, in alphabetical order.
+/// Why a server's store is not compared with the others.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Exclusion {
+    Down,
+    /// A server process that records nothing may have ended.
+    Silent,
+    Removed,
+    NotAdded,
+}
+
+impl Exclusion {
+    pub(crate) fn of(view: &View<'_>, node: NodeView<'_>) -> Option<Self> {
+        let id = node.id();
+        let knows_members = view.shows().viewpoint.is_none();
+        let members = view.facts.reach.members().all();
+        if knows_members && view.facts.is_removed(id) {
+            Some(Self::Removed)
+        } else if !node.is_up() {
+            Some(Self::Down)
+        } else if node.is_paused() && view.is_replay() {
+            Some(Self::Silent)
+        } else {
+            // A server whose removal is not committed yet still counts.
+            let is_outside =
+                !members.is_empty() && !members.contains(id) && !view.cluster.was_removed(id);
+            (knows_members && is_outside).then_some(Self::NotAdded)
+        }
+    }
+
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::Down => "down",
+            Self::Silent => "silent",
+            Self::Removed => "removed",
+            Self::NotAdded => "not added",
+        }
+    }
+}
+
+/// The servers whose stores are compared: the members that are known to be up.
+pub(crate) fn compared_servers<'a>(view: &View<'a>) -> impl Iterator<Item = NodeView<'a>> {
+    view.seen_nodes().filter(|node| Exclusion::of(view, *node).is_none())
+}
+
+/// The compared servers whose stores differ from that of the [`reference_server`].
+pub(crate) fn differing_servers(view: &View<'_>) -> NodeSet {
+    let reference = reference_server(view);
+    let differs =
+        |node: &NodeView<'_>| reference.is_some_and(|it| !node.store().agrees_with(it.store()));
+    compared_servers(view).filter(differs).map(NodeView::id).collect()
+}
+
+/// The keys of all compared servers, in alphabetical order.
 pub struct Keys<'a> {
-    /// The server whose values are shown: the selected one if it is up, or else the leader, or the one that has applied
-    /// most.
+    /// The server whose values are shown: the selected one if it is compared, or else the leader, or the one that has
+    /// applied most.
     pub owner: NodeView<'a>,
-    /// The keys on which live servers differ. `None` if there are too many.
+    /// The keys on which they differ. `None` if there are too many.
     pub differing: Option<Vec<&'a [u8]>>,
     /// The differing keys that the owner lacks, in order.
     missing: Vec<&'a [u8]>,
@@ -43,36 +96,25 @@ pub struct Keys<'a> {
 impl<'a> Keys<'a> {
     /// The current keys. `None` if there is no store to show.
     pub fn of(view: &View<'a>) -> Option<Self> {
-        if view.shows().viewpoint.is_some() {
-            return Some(Self {
-                owner: reference_server(view)?,
-                differing: Some(Vec::new()),
-                missing: Vec::new(),
-            });
-        }
-        let owner = if view.selected().is_up() {
-            view.selected()
-        } else if let Some(leader) = view.facts.leader {
-            leader
-        } else {
-            reference_server(view)?
-        };
-        let comparison = view.facts.stores(DIFFERING_KEYS_MAX);
-        if comparison.has_more {
-            // The keys cannot be merged, so list those of the most complete store.
-            return Some(Self {
-                owner: comparison.reference?,
-                differing: None,
-                missing: Vec::new(),
-            });
-        }
-        let missing = comparison
-            .keys
-            .iter()
-            .copied()
-            .filter(|key| owner.store().get(key).is_none())
+        let reference = reference_server(view)?;
+        // Followers usually lag by the same entries, so each distinct store is compared once.
+        let mut hashes = BTreeSet::from([reference.store().hash()]);
+        let stores =
+            compared_servers(view).map(NodeView::store).filter(|it| hashes.insert(it.hash()));
+        let differing: BTreeSet<_> = stores
+            .flat_map(|it| it.differing_keys(reference.store(), DIFFERING_KEYS_MAX + 1))
             .collect();
-        Some(Self { owner, differing: Some(comparison.keys), missing })
+        if differing.len() > DIFFERING_KEYS_MAX {
+            // The keys cannot be merged, so list those of the most complete store.
+            return Some(Self { owner: reference, differing: None, missing: Vec::new() });
+        }
+        let mut owners = std::iter::once(view.selected()).chain(view.facts.leader);
+        let is_compared =
+            |node: &NodeView<'_>| compared_servers(view).any(|it| it.id() == node.id());
+        let owner = owners.find(is_compared).unwrap_or(reference);
+        let missing =
+            differing.iter().copied().filter(|key| owner.store().get(key).is_none()).collect();
+        Some(Self { owner, differing: Some(Vec::from_iter(differing)), missing })
     }
 
     pub fn count(&self) -> usize {
@@ -125,9 +167,9 @@ impl<'a> Keys<'a> {
     }
 }
 
-/// The live server that has applied most. The other stores are compared with its store.
+/// The compared server that has applied most. The other stores are compared with its store.
 pub(crate) fn reference_server<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
-    view.seen_nodes().filter(|node| node.is_up()).min_by_key(|node| Reverse(node.applied_index()))
+    compared_servers(view).min_by_key(|node| Reverse(node.applied_index()))
 }
 
 /// Keys of the reference server that clients have written, newest first.

@@ -10,7 +10,7 @@ use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
 use super::subject::{FrameSubject, PageSubject};
 use super::timers::TimerRace;
-use super::{Layer, PaneRow, deletions, prose};
+use super::{Layer, PaneRow, deletions, prose, shorten};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::node::rules::PresetRoles;
@@ -67,6 +67,7 @@ pub struct View<'a> {
     repair_checks: OnceCell<Option<LogChecks>>,
     comparison: OnceCell<Option<Comparison>>,
     page_subject: OnceCell<Option<PageSubject>>,
+    pub(super) shortened: shorten::Shortened,
     pub(super) modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
@@ -109,6 +110,7 @@ impl<'a> View<'a> {
             repair_checks: OnceCell::new(),
             comparison: OnceCell::new(),
             page_subject: OnceCell::new(),
+            shortened: shorten::Shortened::default(),
             modes: OnceCell::new(),
             released_modes: OnceCell::new(),
             ignores_overlays: false,

@@ -101,7 +101,7 @@ fn the_entries_of_a_crashed_server_keep_the_colours_of_their_terms() {
 #[test]
 fn a_question_keeps_the_highlight_of_the_text_before_it() {
     let mut window = at_text("lessons/log-conflict-repair", "How many times will s2 go back?");
-    assert!(window.row("s2").contains("»2«"), "{}", window.shown());
+    assert!(window.row("s2").contains("»2✓"), "{}", window.shown());
 }
 
 #[test]

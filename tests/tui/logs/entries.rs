@@ -165,7 +165,7 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let mut window =
         after(3, &format!("{writes}; {behind}; tick 5")).sized(120, 40).without_colors();
     let row = window.sees("prevLogIndex 5").row("s1");
-    assert!(row.contains("x=0 y=9                »1«     !1  a=1"), "{}", window.shown());
+    assert!(row.contains("x=0 y=9                »1✓     !1  a=1"), "{}", window.shown());
 }
 
 #[test]

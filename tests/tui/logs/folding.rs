@@ -74,7 +74,9 @@ fn check_row(window: &mut TestWindow, server: u64) -> (u64, u64) {
             let term = node.log().term_at(Index(index)).map(|term| term.0);
             assert_eq!(term, Some(cell.term), "{cell:?}\n{shown}");
         }
-        assert_eq!(cell.is_committed, node.commit_index().0 >= cell.last, "{cell:?}\n{shown}");
+        for index in [cell.first, cell.last] {
+            assert_eq!(cell.is_committed, node.commit_index().0 >= index, "{cell:?}\n{shown}");
+        }
         if cell.is_expanded() {
             let is_last = position + 1 == cells.len();
             let has_gap = is_last || cell.text.ends_with(' ');
@@ -144,6 +146,16 @@ fn a_fold_has_a_check_mark_only_if_its_server_has_committed_all_of_it() {
 }
 
 #[test]
+fn a_fold_ends_at_each_commit_index() {
+    let mut window = after(3, "elect s1; tick 5; repeat 20: submit city=paris$i");
+    window.line("settle; cut s2->s1; cut s3->s1").line("repeat 6: submit s1 town=oslo$i");
+    window.line("tick 3").sees("committed up to #21").sees("│ #1-21 #22-");
+    for server in 1..=3 {
+        check_row(&mut window, server);
+    }
+}
+
+#[test]
 fn an_entry_that_is_selected_or_compared_leaves_its_fold() {
     let mut window = after(3, "elect s1; settle; repeat 20: submit city=paris$i");
     window.line("settle").sees("│ #1-19").keys("Right");
@@ -153,7 +165,7 @@ fn an_entry_that_is_selected_or_compared_leaves_its_fold() {
     }
     let mut window = after(3, "elect s1; settle; submit a=1 b=2 c=3; settle; isolate s3");
     window.line("repeat 20: submit city=paris$i").line("settle").sees("│ #1-4  #5-22");
-    window.without_colors().line("heal; heartbeat s1").sees("│ #1-3  #4 #5-").sees("»1«");
+    window.without_colors().line("heal; heartbeat s1").sees("│ #1-3  #4 #5-").sees("»1✓");
 }
 
 #[test]

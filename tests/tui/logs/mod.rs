@@ -3,6 +3,7 @@
 mod captions;
 mod commands;
 mod deletions;
+pub mod drawn;
 mod editor_text;
 mod entries;
 mod folding;

@@ -42,7 +42,9 @@ fn with_committed_write() -> TestWindow {
 
 /// The column of the mark in a server's row.
 fn mark(window: &mut TestWindow, server: &str) -> Option<usize> {
-    window.row(server).chars().position(|sign| sign == '«')
+    let row: Vec<_> = window.row(server).chars().collect();
+    let start = row.iter().position(|sign| *sign == '»');
+    (0..row.len()).find(|x| row[*x] == '«' || (row[*x] == '✓' && start.is_some_and(|it| it < *x)))
 }
 
 #[test]
@@ -69,7 +71,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
     let mut window = after_rounds(6).sized(80, 27);
     window.keys("7").sees("s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
     for (server, cell, verdict) in
-        [("s3", "»·«", "has no #5"), ("s6", "»4«", "✗ old #6-7"), ("s7", "!2«", "no: 2, not 4")]
+        [("s3", "»·«", "has no #5"), ("s6", "»4✓", "✗ old #6-7"), ("s7", "!2«", "no: 2, not 4")]
     {
         let row = window.row(server);
         assert!(row.contains(cell) && row.contains(verdict), "{}", window.shown());
@@ -281,5 +283,30 @@ fn only_a_leader_that_lowers_next_index_is_said_to_go_back() {
         window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all; crash s2");
         window.line("deliver s1->s3 all; deliver s3->s1 all").line("filter backed-off");
         window.sees(if goes_back { "s3's nextIndex back to 1" } else { "s3's nextIndex to 4" });
+    }
+}
+
+#[test]
+fn no_mark_of_a_check_is_left_at_rest() {
+    let lag = "elect s1; settle; isolate s3; submit a=1 b=2; settle; elect s2; settle";
+    let conflict =
+        "elect s1; settle; isolate s1; submit s1 a=1; elect s2; settle; submit s2 a=2; settle";
+    let faults =
+        ["heal", "heal; isolate s5", "heal; crash s4", "heal; split 123|45", "heal; crash s4 s5"];
+    for (line, fault) in [lag, conflict].into_iter().flat_map(|it| faults.map(|fault| (it, fault)))
+    {
+        for (start, keys) in [(after as fn(_, _) -> _, ""), (pipelined_after, ""), (after, "V")] {
+            let mut window = start(5, line).without_colors();
+            window.line("set election off").line(fault).keys(keys);
+            let mut has_shown_check = false;
+            let mut moments = Vec::new();
+            window.press_until("n", |window| {
+                has_shown_check |= window.shown().contains('»');
+                moments.push(window.app.simulation.history().here());
+                matches!(moments[..], [.., previous, last] if previous == last)
+            });
+            assert!(has_shown_check || line == lag, "{fault}");
+            window.misses("»").misses("«").misses("prevLogIndex").misses("▸#");
+        }
     }
 }

@@ -218,7 +218,7 @@ fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
     window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
     window
         .without_colors()
-        .sees("»1« d=4  matchIndex 5")
+        .sees("»1✓ d=4  matchIndex 5")
         .sees("s3 must check ─")
         .sees("✗ #1-6 lost");
 }

@@ -3,7 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::tui::panes::Pane;
-use ratatui::style::Modifier;
+use granary::tui::theme::{Palette, Theme};
+use ratatui::style::Color;
 
 const WRITES: &str = "elect s2; settle; submit user=alice city=paris balance=100; settle";
 
@@ -68,7 +69,37 @@ fn a_missing_key_is_named_and_an_empty_store_says_so() {
     window.line("settle; submit city=oslo; tick 2");
     assert_eq!(band(&mut window)[1..], ["s1  city=oslo  name=alice", "s2,3  no city  name=alice"]);
     let missing = window.position_of("no city");
-    assert!(window.frame()[missing].modifier.contains(Modifier::UNDERLINED));
+    assert!(is_dim(&mut window, missing));
+}
+
+/// Whether a cell has the faint colour, and nothing that would make it stand out.
+pub fn is_dim(window: &mut TestWindow, position: (u16, u16)) -> bool {
+    let cell = window.frame()[position].clone();
+    let faint = window.app.ui.preferences.theme.faint();
+    (cell.fg, cell.bg, cell.modifier)
+        == (faint.fg.unwrap_or_default(), Color::Reset, faint.add_modifier)
+}
+
+#[test]
+fn an_outdated_value_is_dim_even_if_it_has_just_been_applied() {
+    for palette in [Palette::Dark, Palette::Light, Palette::Never] {
+        let mut window = after(3, "elect s1; settle; submit x=old; tick 2");
+        window.line("heartbeat s1; submit x=new; deliver s1->* all; deliver s2->s1 all");
+        window.app.ui.preferences.theme = Theme::new(palette, false);
+        let [new, old] = ["s1        x=new", "s2,3      x=old"].map(|it| window.position_of(it));
+        assert!(is_dim(&mut window, (old.0 + 12, old.1)), "{}", window.shown());
+        assert!(!is_dim(&mut window, (new.0 + 12, new.1)), "{}", window.shown());
+    }
+}
+
+#[test]
+fn no_key_is_hidden_while_a_row_or_enough_columns_are_free() {
+    let mut window = after(5, &format!("{WRITES}; submit tea=green pet=cat; settle"));
+    let rows = ["5 keys", "all 5  balance=100  pet=cat  tea=green", "city=paris  user=alice"];
+    assert_eq!(band(&mut window), rows);
+    let mut window = after(5, "elect s1; settle; submit fruit=watermelon_slice; settle");
+    window.line("isolate s5; submit drink=orange_juice; settle");
+    assert_eq!(band(&mut window)[1], "s1-4  drink=orange_juice  fruit=watermelon_s…");
 }
 
 #[test]
@@ -94,13 +125,11 @@ fn the_title_names_the_servers_that_are_down() {
 #[test]
 fn keys_that_differ_come_before_the_newest_and_the_title_offers_the_rest() {
     let mut window = after(5, &format!("{WRITES}; submit tea=green pet=cat; settle"));
-    let newest = "all 5  balance=100  pet=cat  tea=green";
-    assert_eq!(band(&mut window), ["5 keys, 2 hidden [K]", newest]);
     window.line("isolate s5; submit del user; settle");
     let rows = [
-        "5 keys, 1 differs, 2 hidden [K]",
-        "s1-4  pet=cat  tea=green  no user",
-        "s5  pet=cat  tea=green  user=alice",
+        "5 keys, 1 differs, 1 hidden [K]",
+        "s1-4  balance=100  pet=cat  tea=green  no user",
+        "s5  balance=100  pet=cat  tea=green  user=alice",
     ];
     assert_eq!(band(&mut window), rows);
     window.click_on("hidden [K]").sees("─ Clients ─").sees("paris");

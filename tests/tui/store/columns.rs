@@ -1,8 +1,8 @@
 //! The store's strip beside the logs, and the client line.
 
+use super::band::is_dim;
 use crate::support::window::TestWindow;
 use granary::tui::panes::Pane;
-use ratatui::style::Modifier;
 
 /// s1 and s2 are cut off with x=5; the others have gone on to x=1.
 const SPLIT: &str = "elect s1; settle; submit x=5 y=7; settle; split 12|345; submit x=9; elect s3; settle; submit s3 x=1; settle";
@@ -50,10 +50,10 @@ fn a_value_is_highlighted_briefly_when_it_is_applied() {
     let (leader, follower) = (cell(&mut window, 3), cell(&mut window, 4));
     assert_eq!((leader.symbol(), follower.symbol()), ("8", "5"));
     assert_ne!(leader.bg, follower.bg);
-    assert!(follower.modifier.contains(Modifier::UNDERLINED));
+    assert!(is_dim(&mut window, (70, 4)));
     window.line("tick 9");
     assert_eq!(cell(&mut window, 3).bg, follower.bg);
-    assert!(!cell(&mut window, 4).modifier.contains(Modifier::UNDERLINED));
+    assert!(!is_dim(&mut window, (70, 4)));
 }
 
 #[test]
@@ -191,6 +191,15 @@ fn a_missing_key_does_not_read_as_prose() {
         ends(window.line(&format!("submit {writes}; settle")), "s3", row);
         let last_word =
             window.position_of(if row.ends_with("unset") { "unset" } else { "not set" });
-        assert!(window.frame()[last_word].modifier.contains(ratatui::style::Modifier::UNDERLINED));
+        assert!(is_dim(&mut window, last_word));
     }
+}
+
+#[test]
+fn the_strip_fills_its_free_columns_and_lines() {
+    let mut window = with_strip(3, 80, "elect s1; settle; submit a=1 town=Ouagadougou b=2; settle");
+    ends(&mut window, "s2", "│ a=1 b=2");
+    let mut window =
+        after(3, (100, 40), "elect s1; settle; submit town=Ouagadougou pet=cockatiel; settle");
+    window.line("be s2").sees("│ pet=cockatiel").sees("│ town=Ouagadougou").misses("+1 key");
 }

@@ -2,5 +2,7 @@
 
 pub mod band;
 mod columns;
+mod lookalikes;
 mod pane;
-mod positions;
+pub mod positions;
+mod summary;

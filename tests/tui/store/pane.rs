@@ -57,3 +57,11 @@ fn a_key_that_differs_comes_first_and_none_is_missing() {
     let (first, second) = (shown.find("b 2 2 1"), shown.find("a 1 1 1"));
     assert!(first.is_some() && first < second, "{shown}");
 }
+
+#[test]
+fn the_keys_get_the_rows_that_the_clients_leave_free() {
+    let play =
+        "cluster 3\npreset all log=[1:a=1 1:b=1 1:c=1 1:d=1 1:e=1 1:f=1 1:g=1 1:h=1 1:i=1]\n";
+    let mut window = TestWindow::playing(play);
+    window.line("elect s1; settle").keys("K").sees("i 1 1 1").sees("─ Clients ─").misses("+");
+}

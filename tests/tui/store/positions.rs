@@ -32,9 +32,9 @@ const VALUES: [&str; 14] = [
 ];
 
 /// The symbols of a row, one per column.
-type Cells = Vec<String>;
+pub type Cells = Vec<String>;
 
-fn cells(buffer: &Buffer, row: Rect) -> Cells {
+pub fn cells(buffer: &Buffer, row: Rect) -> Cells {
     let mut is_covered = false;
     let cell = |position| {
         let symbol = if is_covered { "" } else { buffer[position].symbol() };
@@ -48,12 +48,18 @@ fn text(cells: &[String]) -> String {
     cells.concat().trim().to_owned()
 }
 
-/// Whether a text is the real one, with an ellipsis for each part that is left out.
-fn abridges(shown: &str, real: &str) -> bool {
+/// Whether a text is the real one, with an ellipsis for each part that is left out. A checksum is ignored.
+pub fn abridges(shown: &str, real: &str) -> bool {
+    let shown = shown.find("…(").map_or(shown, |at| &shown[..at + '…'.len_utf8()]);
     let Some((head, tail)) = shown.split_once('…') else { return shown == real };
     real.strip_prefix(head).is_some_and(|rest| {
         (1..=rest.len()).filter_map(|cut| rest.get(cut..)).any(|rest| abridges(tail, rest))
     })
+}
+
+/// Such a text differs from all others, but the reader cannot tell which one it is.
+pub fn has_checksum(shown: &str) -> bool {
+    shown.contains("…(")
 }
 
 /// The number in `+3 keys` or `+3`, or 0 if there is none.
@@ -112,7 +118,15 @@ impl<'a> Reader<'a> {
             Some(None) => ["not set", "unset", "n/a", "·", "."].contains(&text.as_str()),
             Some(Some(value)) => abridges(text.trim_matches('"'), value),
         };
-        let is_meant = |key: &&str| abridges(name, key) && shown.iter().all(|it| holds(key, it));
+        let looks_as_it_is = |key: &str, (server, text): &(u64, String)| {
+            let value = |server| self.stores.get(server).and_then(|store| store.get(key));
+            shown
+                .iter()
+                .all(|(other, other_text)| text != other_text || value(server) == value(other))
+        };
+        let is_meant = |key: &&str| {
+            abridges(name, key) && shown.iter().all(|it| holds(key, it) && looks_as_it_is(key, it))
+        };
         let key = self.keys().into_iter().filter(is_meant).max_by_key(|key| self.differs(key));
         key.unwrap_or_else(|| panic!("{name} {shown:?} in {:?}\n{}", self.stores, self.screen))
     }
@@ -130,10 +144,13 @@ impl<'a> Reader<'a> {
         let keys = if has_headings { self.columns(&rows) } else { self.labelled_rows(&rows) };
         let note = text(&rows[if has_headings { 0 } else { rows.len() - 1 }]);
         assert_eq!(keys.len() + hidden_count(&note), self.keys().len(), "\n{}", self.screen);
+        let names: BTreeSet<_> = keys.iter().map(|(name, _)| name).collect();
+        assert_eq!(names.len(), keys.len(), "\n{}", self.screen);
         let differing_count = self.keys().iter().filter(|key| self.differs(key)).count();
         for (row, (name, shown)) in keys.iter().enumerate() {
             let key = self.key_with(name, shown);
-            assert_eq!(self.differs(key), row < differing_count, "{key}\n{}", self.screen);
+            let is_in_order = self.differs(key) == (row < differing_count);
+            assert!(is_in_order || has_checksum(name), "{key}\n{}", self.screen);
             let live_count =
                 shown.iter().filter(|(server, _)| self.stores.contains_key(server)).count();
             assert!(live_count == self.stores.len() || note.contains("value"), "{}", self.screen);
@@ -228,6 +245,8 @@ impl<'a> Reader<'a> {
             assert!(text(lines[0]).contains("down has no store"), "\n{}", self.screen);
             return Some("nothing");
         }
+        // One group continues in the second row.
+        let (lines, continuation) = lines.split_at(lines.len().min(groups.len()));
         let label = |line: &[String]| text(line).split("  ").next().unwrap().to_owned();
         let all = format!("all {}", self.cluster.node_count());
         let shown: Vec<_> =
@@ -246,13 +265,19 @@ impl<'a> Reader<'a> {
         };
         assert_eq!(extremes(&shown), extremes(&groups), "\n{}", self.screen);
 
-        let shown_keys = self.band_keys(&lines, &shown);
+        let mut names = self.band_keys(lines, &shown);
+        names.extend(self.band_keys(continuation, &shown));
+        let distinct_names: BTreeSet<_> = names.iter().map(|(name, _)| name).collect();
+        assert_eq!(distinct_names.len(), names.len(), "\n{}", self.screen);
+        let shown_keys: Vec<_> = names.iter().map(|(_, key)| *key).collect();
+        let has_free_row = lines.len() + continuation.len() < 2;
+        assert!(!has_free_row || shown_keys.len() == self.keys().len(), "\n{}", self.screen);
         self.check_band_title(&title, &shown_keys, groups.len());
         Some(["one group", "two groups", "more groups"][groups.len().min(3) - 1])
     }
 
-    /// Checks the values in the band's rows, and returns their keys.
-    fn band_keys(&self, lines: &[&[String]], groups: &[Vec<u64>]) -> Vec<&'a str> {
+    /// Checks the values in the band's rows, and returns their keys, each with its name on the screen.
+    fn band_keys(&self, lines: &[&[String]], groups: &[Vec<u64>]) -> Vec<(String, &'a str)> {
         let mut columns = BTreeMap::<usize, (String, Vec<(u64, String)>)>::new();
         let mut row_count = 0;
         for (line, group) in lines.iter().zip(groups) {
@@ -271,9 +296,12 @@ impl<'a> Reader<'a> {
             }
         }
         assert!(columns.values().all(|it| it.1.len() == row_count), "\n{}", self.screen);
-        let keys: Vec<_> =
-            columns.values().map(|(name, shown)| self.key_with(name, shown)).collect();
-        assert!(keys.is_sorted(), "\n{}", self.screen);
+        let keys: Vec<_> = columns
+            .values()
+            .map(|(name, shown)| (name.clone(), self.key_with(name, shown)))
+            .collect();
+        let identified = keys.iter().filter(|(name, _)| !has_checksum(name));
+        assert!(identified.map(|(_, key)| key).is_sorted(), "\n{}", self.screen);
         keys
     }
 
@@ -328,7 +356,7 @@ impl<'a> Reader<'a> {
             .max_by_key(|id| self.cluster.node(NodeId(**id)).unwrap().applied_index());
         let mut strip_rows = rows[top..].iter().take_while(|row| row[edge] == rows[top][edge]);
         let has_pairs = strip_rows.any(|row| text(&row[edge..]).contains('='));
-        let mut shown_keys = BTreeSet::new();
+        let mut columns = BTreeMap::<String, Vec<_>>::new();
         for (&server, store) in &self.stores {
             let row = rows[top..]
                 .iter()
@@ -347,7 +375,8 @@ impl<'a> Reader<'a> {
             }
             assert_eq!(line == "empty", store.is_empty(), "\n{}", self.screen);
             let mut read = |name: &str, value: &str| {
-                shown_keys.insert(self.key_with(name, &[(server, value.replace('_', " "))]));
+                let value = value.replace("New_", "New ").replace("not_set", "not set");
+                columns.entry(name.to_owned()).or_default().push((server, value));
             };
             if line.contains('=') || line.contains(": ") {
                 let mut line = line.replace("New ", "New_").replace(", ", "=not_set ");
@@ -360,12 +389,9 @@ impl<'a> Reader<'a> {
                 read(heading.split(' ').next().unwrap(), &line);
             }
         }
-        assert_eq!(
-            shown_keys.len() + hidden_count(&heading),
-            self.keys().len(),
-            "\n{}",
-            self.screen
-        );
+        let shown_keys: BTreeSet<_> =
+            columns.iter().map(|(name, shown)| self.key_with(name, shown)).collect();
+        assert_eq!(columns.len() + hidden_count(&heading), self.keys().len(), "\n{}", self.screen);
         let hides_difference = self.keys().difference(&shown_keys).any(|key| self.differs(key));
         assert!(
             !hides_difference || shown_keys.iter().all(|key| self.differs(key)),
@@ -379,12 +405,12 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn pick<T: Copy>(rng: &mut SeededRng, items: &[T]) -> T {
+pub fn pick<T: Copy>(rng: &mut SeededRng, items: &[T]) -> T {
     *items.iter().min_by_key(|_| rng.bits()).unwrap()
 }
 
 /// Checks a frame of a random size and view, and the pane alone at a random size. Returns the forms that they had.
-fn check_frames(window: &mut TestWindow, rng: &mut SeededRng) -> [&'static str; 2] {
+pub fn check_frames(window: &mut TestWindow, rng: &mut SeededRng) -> [&'static str; 2] {
     window.size = (pick(rng, &[60, 80, 97, 100, 120, 120, 143, 200]), pick(rng, &[20, 24, 30, 40]));
     let view = pick(rng, &["plain", "plain", "table", "zoomed", "presenter"]);
     let ui = &mut window.app.ui;

@@ -182,9 +182,11 @@ pub fn marks(window: &mut TestWindow) -> Vec<(u64, Option<u64>)> {
     let indexes = cells(area.y);
     let mut marks = Vec::new();
     for row in (area.y + 1..area.bottom()).map(cells) {
-        let Some(end) = row.iter().position(|symbol| *symbol == "«") else { continue };
+        let Some(end) = row.iter().position(|symbol| ["»", "«"].contains(symbol)) else {
+            continue;
+        };
         let start =
-            row[..end].iter().rposition(|it| "»!".contains(it)).expect("a mark has two ends");
+            row[..=end].iter().rposition(|it| "»!".contains(it)).expect("a mark has two ends");
         let index = indexes[start..].concat();
         let index = index.strip_prefix(' ').unwrap_or(&index).strip_prefix('#');
         let index = index.and_then(|it| it.split([' ', '#']).next()?.parse().ok());

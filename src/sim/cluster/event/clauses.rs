@@ -52,13 +52,17 @@ impl Loss {
 
 /// A short form of a request: `set x=7`, `transfer to s2`. `escape` makes a key or value safe to display.
 pub fn request(request: &Request, escape: fn(&[u8]) -> String) -> String {
+    request_with(request, &escape)
+}
+
+pub(crate) fn request_with(request: &Request, escape: &dyn Fn(&[u8]) -> String) -> String {
     match request {
         Request::Set { key, value } => Command::Set { key, value }.in_words(escape),
         Request::Delete { key } => Command::Delete { key }.in_words(escape),
         Request::Get { key } => Command::Get { key }.in_words(escape),
         Request::Transfer { to } => format!("transfer to {to}"),
         Request::Numbered { serial: Serial { client, number }, what: inner } => {
-            format!("{} from c{client} {number}", self::request(inner, escape))
+            format!("{} from c{client} {number}", request_with(inner, escape))
         }
         Request::Read { key } => format!("read {}", escape(key)),
         Request::Peek { key } => format!("peek {}", escape(key)),
@@ -66,7 +70,7 @@ pub fn request(request: &Request, escape: fn(&[u8]) -> String) -> String {
             format!("{} {node}", <&str>::from(kind))
         }
         Request::Together(batch) => {
-            let parts: Vec<_> = batch.iter().map(|inner| self::request(inner, escape)).collect();
+            let parts: Vec<_> = batch.iter().map(|inner| request_with(inner, escape)).collect();
             parts.join(", ")
         }
     }
@@ -74,14 +78,18 @@ pub fn request(request: &Request, escape: fn(&[u8]) -> String) -> String {
 
 /// Words a request so that it completes "s1 is asked to ...", for example "delete x".
 pub fn asked_to(request: &Request) -> String {
+    asked_to_with(request, &short)
+}
+
+pub(crate) fn asked_to_with(request: &Request, escape: &dyn Fn(&[u8]) -> String) -> String {
     match request {
         Request::Transfer { to } => format!("transfer its leadership to {to}"),
         Request::Numbered { serial: Serial { client, number }, what: inner } => {
-            format!("{}, as command {number} of c{client}", asked_to(inner))
+            format!("{}, as command {number} of c{client}", asked_to_with(inner, escape))
         }
-        Request::Delete { key } => format!("delete {}", short(key)),
+        Request::Delete { key } => format!("delete {}", escape(key)),
         Request::Members(change) => member_change(*change),
-        _ => self::request(request, short),
+        _ => request_with(request, escape),
     }
 }
 
@@ -102,6 +110,14 @@ const NO_SUCH_KEY: &str = "(no such key)";
 ///
 /// The sentence's subject is the answering server, or the request itself if there was no leader to ask.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
+    answered_with(id, outcome, &short)
+}
+
+pub(crate) fn answered_with(
+    id: &str,
+    outcome: &Outcome,
+    escape: &dyn Fn(&[u8]) -> String,
+) -> Sentence {
     let answers_with = |answer: &str, because: &str| {
         match outcome {
             // The result of a read belongs in the brief form too.
@@ -114,7 +130,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     match outcome {
         Outcome::Ok => answers_with("ok", "its entry is committed and applied"),
         Outcome::Value(value) => answers_with(
-            &short(value),
+            &escape(value),
             "the read went through the log, after every write that was answered before it",
         ),
         Outcome::Absent => answers_with(
@@ -134,7 +150,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
             sentence(main_clause, refusal_reason(*refusal))
         }
         Outcome::Seen { value, applied, proof } => {
-            let value = value.as_ref().map_or(NO_SUCH_KEY.to_owned(), |value| short(value));
+            let value = value.as_ref().map_or(NO_SUCH_KEY.to_owned(), |value| escape(value));
             let because = match proof {
                 Some(ReadProof { round, answered }) => format!(
                     "{}; it has applied {}",

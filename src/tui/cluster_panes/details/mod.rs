@@ -19,8 +19,8 @@ use crate::tui::feed::rows::FeedRow;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::step_words::StepWords;
-use crate::tui::view_model::store_keys::{Keys, StoreValue, holding};
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
+use crate::tui::view_model::store_keys::{Exclusion, Keys};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, shorten, words};
 
 /// The details overlay: the answers to a question, or else the details of the focused pane's selection.
 pub(crate) const DETAILS: PaneRow =
@@ -28,10 +28,10 @@ pub(crate) const DETAILS: PaneRow =
 
 /// The most entries of a message that are listed.
 const ENTRIES_MAX: usize = 12;
-/// The most characters of a key in the sheet's title.
-const TITLE_CHARS_MAX: usize = 40;
-const KEY_CHARS_MAX: usize = 200;
-const VALUE_CHARS_MAX: usize = 800;
+/// The columns for a key in the sheet's title, which fit into the narrowest pane.
+const TITLE_KEY_WIDTH: u16 = 24;
+const KEY_WIDTH_MAX: u16 = 200;
+const VALUE_WIDTH_MAX: u16 = 800;
 
 fn sheet(view: &View<'_>) -> Sheet {
     let selection_details = view.row(view.ui.focused_pane()).details;
@@ -54,7 +54,7 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         .group("the entry")
         .fact("index", index.to_string())
         .fact_with("term", term.to_string(), "when a leader appended it")
-        .fact_with("command", words::payload(entry.payload), remark);
+        .fact_with("command", words::payload(view, entry.payload), remark);
     sheet.group("its copies");
     // Copies commit an entry only while the leader of its own term counts them (§5.4.2).
     let is_counting_copies = view.facts.is_open(entry)
@@ -73,7 +73,7 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         view.cluster.nodes().filter(has_applied).map(NodeView::id).collect();
     sheet.fact_with("committed at", nodes(servers_knowing_commit), "as far as each server knows");
     sheet.fact("applied at", nodes(servers_having_applied));
-    sheet.text("").text(words::entry_sentence(entry, &view.facts.fate(node, entry).long));
+    sheet.text("").text(words::entry_sentence(view, entry, &view.facts.fate(node, entry).long));
     add_client_request(view, LogPosition { index, term }, &mut sheet);
     add_index_on_every_server(view, index, &mut sheet);
     Some(sheet)
@@ -84,7 +84,7 @@ fn add_client_request(view: &View<'_>, entry: LogPosition, sheet: &mut Sheet) {
     if let Some(record) = records.find(|record| record.entry == Some(entry)) {
         let outcome = words::request_status(view, record).content;
         sheet.group("the client that asked");
-        sheet.fact_with(record.id.to_string(), words::request(&record.what), outcome);
+        sheet.fact_with(record.id.to_string(), words::request(view, &record.what), outcome);
     }
 }
 
@@ -93,7 +93,7 @@ fn add_index_on_every_server(view: &View<'_>, index: Index, sheet: &mut Sheet) {
     for node in view.cluster.nodes() {
         let (value, remark) = match node.log().entry(index) {
             Some(entry) => (
-                format!("term {}  {}", entry.term, words::payload(entry.payload)),
+                format!("term {}  {}", entry.term, words::payload(view, entry.payload)),
                 copy_remark(node, index),
             ),
             None if index <= node.log().base().index => {
@@ -152,7 +152,7 @@ fn in_flight_sheet(view: &View<'_>, flight: &InFlight) -> Sheet {
         _ => format!("{} is in the same term", envelope.to),
     };
     sheet.fact_with("term", envelope.term.to_string(), remark);
-    add_fields(envelope, &mut sheet);
+    add_fields(view, envelope, &mut sheet);
     sheet
 }
 
@@ -218,7 +218,7 @@ const FIELD_LABELS: &[FieldLabel] = &[
     FieldLabel::new("round", "round", "for reads: confirms that the leader still leads"),
 ];
 
-fn add_fields(envelope: &Envelope, sheet: &mut Sheet) {
+fn add_fields(view: &View<'_>, envelope: &Envelope, sheet: &mut Sheet) {
     let sender_label = match envelope.message.kind() {
         MessageKind::Vote | MessageKind::PreVote => Some("candidateId"),
         MessageKind::Append
@@ -234,7 +234,7 @@ fn add_fields(envelope: &Envelope, sheet: &mut Sheet) {
         if let Message::AppendEntries(append) = &envelope.message
             && name == "entries"
         {
-            add_entries(&append.entries, sheet);
+            add_entries(view, &append.entries, sheet);
         } else if let Some(row) = FIELD_LABELS.iter().find(|row| row.field == name) {
             sheet.fact_with(row.label, value.to_string(), row.remark);
         } else {
@@ -243,14 +243,14 @@ fn add_fields(envelope: &Envelope, sheet: &mut Sheet) {
     }
 }
 
-fn add_entries(entries: &Entries, sheet: &mut Sheet) {
+fn add_entries(view: &View<'_>, entries: &Entries, sheet: &mut Sheet) {
     if entries.is_empty() {
         sheet.fact_with("entries[]", "empty", "a heartbeat");
         return;
     }
     sheet.fact("entries[]", words::count(entries.len() as u64, "entry", "entries"));
     for entry in entries.iter().take(ENTRIES_MAX) {
-        let value = format!("term {}  {}", entry.term, words::payload(entry.payload));
+        let value = format!("term {}  {}", entry.term, words::payload(view, entry.payload));
         sheet.fact(format!("  #{}", entry.index), value);
     }
     let more = entries.len().saturating_sub(ENTRIES_MAX);
@@ -280,24 +280,28 @@ pub fn binding(view: &View<'_>) -> Option<Sheet> {
     let keys = Keys::of(view)?;
     let key = keys.in_row(view.ui.pane_cursor(Pane::Store, keys.count()))?;
     let store_entry = keys.owner.store().get(key);
-    let mut sheet = Sheet::titled(format!("key {}", words::clipped(key, TITLE_CHARS_MAX)));
+    let mut sheet = Sheet::titled(format!("key {}", shorten::key(view, key, TITLE_KEY_WIDTH)));
     sheet.group(&format!("in {}'s store", keys.owner.id()));
-    sheet.fact("key", words::clipped(key, KEY_CHARS_MAX));
+    sheet.fact("key", shorten::text(view, key, KEY_WIDTH_MAX));
     if let Some(store_entry) = store_entry {
         sheet.fact_with("bytes", store_entry.value.len().to_string(), "of its value");
         sheet.fact_with("set by", format!("#{}", store_entry.set_by), "the entry that set it last");
-        sheet.group("value").text(words::clipped(&store_entry.value, VALUE_CHARS_MAX));
+        sheet.group("value").text(shorten::text(view, &store_entry.value, VALUE_WIDTH_MAX));
     }
     sheet.group("everywhere");
     for node in view.cluster.nodes() {
-        let applied = format!("has applied up to #{}", node.applied_index());
-        let (value, remark) = match holding(node, key, store_entry) {
-            StoreValue::Same => ("the same".to_owned(), applied),
-            StoreValue::Other(value) => (format!("={value}"), applied),
-            StoreValue::Absent => ("no such key".to_owned(), applied),
-            StoreValue::Down => {
-                ("down".to_owned(), "its store is rebuilt from the log after a restart".to_owned())
+        let value = match node.store().get(key) {
+            _ if !node.is_up() => "down".to_owned(),
+            None => "no such key".to_owned(),
+            Some(own) if store_entry.is_some_and(|it| it.value == own.value) => {
+                "the same".to_owned()
             }
+            Some(own) => format!("={}", shorten::for_line(view, &own.value)),
+        };
+        let remark = match Exclusion::of(view, node) {
+            _ if !node.is_up() => "its store is rebuilt from the log after a restart".to_owned(),
+            Some(exclusion) => format!("{}, at #{}", exclusion.word(), node.applied_index()),
+            None => format!("has applied up to #{}", node.applied_index()),
         };
         sheet.fact_with(node.id().to_string(), value, remark);
     }

@@ -415,7 +415,7 @@ fn add_waiting_clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
     for (request, index) in requests {
         let record = view.simulation.requests().iter().rev().find(|record| record.id == request);
-        let command = record.map(|record| words::request(&record.what)).unwrap_or_default();
+        let command = record.map(|record| words::request(view, &record.what)).unwrap_or_default();
         let (value, remark) = match index {
             Some(index) => {
                 (format!("{command} as #{index}"), "answered once that entry is applied")

@@ -119,7 +119,7 @@ fn fit<'a>(
     let mut free_width = width;
     let mut shown = Vec::new();
     for &record in records {
-        let request = words::request_in_brief(&record.what);
+        let request = words::request_in_brief(view, &record.what, words::REQUEST_WIDTH_MAX);
         let server = server_suffix(record);
         let is_pending = record.outcome.is_none();
         let status = status(view, record, brevity, shown.is_empty());
@@ -134,6 +134,7 @@ fn fit<'a>(
         }
         let width = columns(&request).min(width_max.max(REQUEST_WIDTH_MIN));
         free_width = free_width.saturating_sub(fixed_width + width);
+        let request = words::request_in_brief(view, &record.what, width);
         shown.push((record, request, width, status));
         undrawn_count = undrawn_after;
     }

@@ -85,7 +85,7 @@ pub(super) fn draw_snapshot_and_check(
     let marked = view.comparison().and_then(|it| grid.column(it.marked_index(node.id())?));
     if let Some(last) = grid.columns.iter().rfind(|column| column.index <= base) {
         let x = grid.columns[0].x;
-        let mut snapshot = SnapshotBox::of(node, last.right() - x, theme);
+        let mut snapshot = SnapshotBox::of(view, node, last.right() - x);
         if let Some(column) = marked.filter(|column| column.index <= base) {
             snapshot.clear_from(column.x - x);
         }
@@ -149,7 +149,7 @@ fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
     view.shows().viewpoint.is_none() && view.facts.conflicts_up_to(node, entry)
 }
 
-/// Highlights the term that a message compares, or shows that there is none. Without colours, it is `»4«`.
+/// Highlights the term that a message compares, or shows that there is none. Without colours, it is `»4«`, or `»4✓`.
 fn draw_compared_term(
     view: &View<'_>,
     node: NodeView<'_>,
@@ -161,7 +161,8 @@ fn draw_compared_term(
     let [open, close] = theme.comparison_signs();
     let style = theme.ask().not_underlined();
     let conflicts = node.log().entry(index).is_some_and(|entry| is_conflict(view, node, entry));
-    if conflicts && view.shows().conflict_marks {
+    let knows_commit = node.is_up() && (Index::FIRST..=node.commit_index()).contains(&index);
+    if conflicts && view.shows().conflict_marks && (theme.has_fills() || !knows_commit) {
         pen.skip(1);
     } else {
         pen.clear_ahead(1).symbol(if theme.has_fills() { ' ' } else { open }, style);
@@ -174,12 +175,8 @@ fn draw_compared_term(
         let symbol = if is_compacted { theme.signs.snapshot } else { theme.signs.free };
         pen.right(&symbol.to_string(), shape.term_width, style);
     }
-    if theme.has_fills()
-        && node.is_up()
-        && (Index::FIRST..=node.log().base().index).contains(&index)
-    {
-        // The highlight has replaced the end of the snapshot, whose entries are all committed.
-        pen.symbol(theme.committed_sign(), style);
+    if knows_commit {
+        pen.clear_ahead(1).symbol(theme.committed_sign(), style);
     } else if theme.has_fills() {
         pen.clear_style_ahead(1).paint(1, style);
     } else {

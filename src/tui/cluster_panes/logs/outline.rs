@@ -4,7 +4,7 @@
 
 use super::entries::distinct_entries_at;
 use super::entry_cell::CellShape;
-use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
+use super::entry_text::{COMMAND_WIDTH_MAX, cell_width};
 use super::grid::{Form, Grid, Outline, Widths};
 use super::key_commands::{KeyCommands, conflict_start};
 use super::repair;
@@ -16,7 +16,7 @@ use crate::raft::log::wire::{MEMBERS, serial_of};
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
 use crate::tui::state::Pane;
-use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::View;
 use std::ops::RangeInclusive;
@@ -58,9 +58,7 @@ pub(super) fn abridges_conflict(view: &View<'_>, grid: &Grid, style: &TableStyle
     indexes.take(style.store_x.into()).map(Index).any(|index| {
         let room = grid.column(index).map_or(0, |it| it.command_width(style.shape));
         let mut entries = distinct_entries_at(view, &deletions, index).into_iter();
-        entries.any(|it| {
-            it.payload != Payload::Noop && columns(&cell_text(view, it, style.store_x)) > room
-        })
+        entries.any(|it| it.payload != Payload::Noop && cell_width(view, it, style.store_x) > room)
     })
 }
 
@@ -174,7 +172,7 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
             return SNAPSHOT_LABEL_WIDTH;
         }
         entries.retain(|entry| !style.is_crowded || entry.payload != Payload::Noop);
-        let widths = entries.iter().map(|entry| columns(&cell_text(view, *entry, shortened_width)));
+        let widths = entries.iter().map(|entry| cell_width(view, *entry, shortened_width));
         style.shape.added_width(widths.max().unwrap_or(0))
     };
     let has_write = &|index| entries_at(index).iter().any(|entry| entry.payload != Payload::Noop);
@@ -213,14 +211,15 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
 }
 
 /// The first of the indexes up to `index` that can share a cell: each log has all of them from one term, or none, or has
-/// them in its snapshot.
+/// them in its snapshot. Each server knows that all of them are committed, or none.
 fn fold_start(view: &View<'_>, log_ends: &[Index], index: Index) -> Index {
     let logs = || view.seen_nodes().map(NodeView::log);
     let mut terms = logs().filter_map(|log| log.term_at(index));
     if terms.next().is_some_and(|first| terms.any(|term| term != first)) {
         return index;
     }
-    let ends = log_ends.iter().copied().chain(logs().map(|log| log.base().index));
+    let commits = view.seen_nodes().map(NodeView::commit_index).chain([view.committed()]);
+    let ends = log_ends.iter().copied().chain(logs().map(|log| log.base().index)).chain(commits);
     let starts = logs().filter(|log| log.entry(index).is_some()).map(|it| it.first_of_run(index));
     ends.filter(|end| *end < index).map(Index::next).chain(starts).fold(Index::FIRST, Index::max)
 }

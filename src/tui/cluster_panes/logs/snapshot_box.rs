@@ -6,15 +6,15 @@ use crate::raft::state::Store;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
-use crate::tui::view_model::words;
+use crate::tui::view_model::{View, shorten, words};
 use ratatui::style::Style;
 
 /// The extra width for a snapshot's label, given to the column of its last index if no log still has that entry.
 pub(super) const SNAPSHOT_LABEL_WIDTH: u16 = 18;
 /// The most keys that are listed. A larger snapshot shows only their count.
 const KEYS_MAX: usize = 8;
-/// The most characters of a key or a value.
-const CHARS_MAX: usize = 12;
+/// The most columns of a key or a value.
+const TEXT_WIDTH_MAX: u16 = 14;
 
 /// A box that is laid out for its width.
 pub(super) struct SnapshotBox {
@@ -28,12 +28,15 @@ pub(super) struct SnapshotBox {
 
 impl SnapshotBox {
     /// The box before a server's log. A narrow box omits the store's contents, and then the word "snapshot".
-    pub(super) fn of(node: NodeView<'_>, width: u16, theme: &Theme) -> Self {
+    pub(super) fn of(view: &View<'_>, node: NodeView<'_>, width: u16) -> Self {
+        let theme = view.theme;
         let LogPosition { index, term } = node.log().base();
         let name = "snapshot";
         let position = format!(" #{index} term {term} ");
         let mut wordings = Vec::new();
-        for state in node.snapshot().into_iter().flat_map(|snapshot| summaries(&snapshot.store)) {
+        for state in
+            node.snapshot().into_iter().flat_map(|snapshot| summaries(view, &snapshot.store))
+        {
             wordings.push((format!("{name}  {state} "), position.clone()));
         }
         let sign = theme.signs.snapshot.to_string();
@@ -77,7 +80,7 @@ impl SnapshotBox {
 }
 
 /// The ways to write a snapshot's state, longest first: `x=0 y=9`, then `2 keys`.
-fn summaries(store: &Store) -> Vec<String> {
+fn summaries(view: &View<'_>, store: &Store) -> Vec<String> {
     let key_count = store.iter().len();
     let count = words::count(key_count as u64, "key", "keys");
     if key_count == 0 || key_count > KEYS_MAX {
@@ -85,8 +88,8 @@ fn summaries(store: &Store) -> Vec<String> {
     }
     let mut pairs = Vec::new();
     for (key, entry) in store.iter() {
-        let value = words::value(&entry.value, CHARS_MAX);
-        pairs.push(format!("{}={value}", words::clipped(key, CHARS_MAX)));
+        let [key, value] = [key, &entry.value].map(|it| shorten::text(view, it, TEXT_WIDTH_MAX));
+        pairs.push(format!("{key}={value}"));
     }
     vec![pairs.join(" "), count]
 }

@@ -7,25 +7,33 @@ use super::style::{STRIP_WIDTH_MIN, TableKind};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::store::values::{
-    KeyValues, NOT_SET, VALUE_WIDTH_MIN, hidden_keys, value_style,
+    KeyValues, NOT_SET, Pair, exclusion_sign, hidden_keys, value_style,
 };
 use crate::tui::toolkit::pen::{Pen, cells, columns};
-use crate::tui::view_model::store_keys::{Keys, keys_by_importance, reference_server};
+use crate::tui::view_model::store_keys::{
+    Keys, differing_servers, keys_by_importance, reference_server,
+};
 use crate::tui::view_model::{View, shorten, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
+
+/// The most keys that are tried. No strip has room for more.
+const KEYS_TRIED_MAX: usize = 16;
 
 struct KeyColumn<'a> {
     name: String,
     is_name_in_heading: bool,
     values: KeyValues<'a>,
     width: u16,
+    /// Which of a server's lines it is on.
+    line: u16,
 }
 
 impl<'a> KeyColumn<'a> {
-    fn pair(name: String, values: KeyValues<'a>) -> Self {
-        Self { width: columns(&name) + 1 + values.width(), name, is_name_in_heading: false, values }
+    fn pair(Pair { name, values }: Pair<'a>, line: u16) -> Self {
+        let width = columns(&name) + 1 + values.width();
+        Self { name, is_name_in_heading: false, values, width, line }
     }
 
     /// The extra width that this column needs to say that its key is not set.
@@ -40,17 +48,15 @@ impl<'a> KeyColumn<'a> {
 
     /// The only column of a strip that is too narrow for the whole pair.
     fn squeezed(view: &View<'a>, key: &'a [u8], hidden_keys_text: &str, width: u16) -> Self {
-        // A plain word is recognised by its start, and a key such as `user:17:city` by its end.
-        let cut =
-            if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
+        let cut = |width| shorten::key(view, key, width);
         let values = KeyValues::new(view, key, width);
         let counter_width = columns(hidden_keys_text) + u16::from(!hidden_keys_text.is_empty());
         let heading_max = width.saturating_sub(counter_width);
         let inline_max = width.saturating_sub(1 + values.width());
         if inline_max >= heading_max {
-            return Self::pair(cut(key, inline_max, view.theme), values);
+            return Self::pair(Pair { name: cut(inline_max), values }, 0);
         }
-        Self { name: cut(key, heading_max, view.theme), is_name_in_heading: true, values, width }
+        Self { name: cut(heading_max), is_name_in_heading: true, values, width, line: 0 }
     }
 }
 
@@ -72,44 +78,18 @@ pub(super) struct StoreStrip<'a> {
 }
 
 impl<'a> StoreStrip<'a> {
-    pub(super) fn new(view: &View<'a>, width: u16) -> Self {
-        let reference = reference_server(view);
-        let keys_max = 0;
-        let differing = if view.shows().viewpoint.is_some() {
-            NodeSet::EMPTY
-        } else {
-            view.facts.stores(keys_max).differing
-        };
+    /// Each server has `lines` lines.
+    pub(super) fn new(view: &View<'a>, width: u16, lines: u16) -> Self {
         let keys = Keys::of(view);
-        let key_count = keys.as_ref().map_or(0, Keys::count);
-        let differing_keys = keys.as_ref().and_then(|keys| keys.differing.clone());
-        let mut strip =
-            Self { columns: Vec::new(), key_count, differing_keys, reference, differing };
-        let mut free = width.saturating_sub(STRIP_WIDTH_MIN);
-        let candidates = keys.as_ref().map_or_else(Vec::new, |it| keys_by_importance(view, it));
-        let differing_keys = keys.as_ref().map_or(&[][..], Keys::leading);
-        let first_agreed = candidates.iter().find(|key| differing_keys.binary_search(key).is_err());
-        for key in &candidates {
-            // The words for a missing key get room before the keys on which all servers agree. A play's strip has just
-            // the width of its keys, so it keeps them all.
-            if first_agreed == Some(key) && !view.shows().has_own_pages {
-                for column in &mut strip.columns {
-                    let added_width = column.width_for_absence(view).min(free);
-                    column.width += added_width;
-                    free -= added_width;
-                }
-            }
-            let name = shorten::end(key, width, view.theme);
-            let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
-            if column.width > free {
-                if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
-                    let hidden_keys_text = strip.hidden_keys_text(view, &[column], 0);
-                    strip.columns.push(KeyColumn::squeezed(view, key, &hidden_keys_text, free));
-                }
-                break;
-            }
-            free = free.saturating_sub(column.width + 1);
-            strip.columns.push(column);
+        let mut strip = Self {
+            columns: Vec::new(),
+            key_count: keys.as_ref().map_or(0, Keys::count),
+            differing_keys: keys.as_ref().and_then(|keys| keys.differing.clone()),
+            reference: reference_server(view),
+            differing: differing_servers(view),
+        };
+        if let Some(keys) = &keys {
+            strip.add_columns(view, keys, width.saturating_sub(STRIP_WIDTH_MIN), lines);
         }
         // If the count of hidden keys does not fit in the heading, show no keys at all. Each row then shows its
         // server's key count.
@@ -122,6 +102,52 @@ impl<'a> StoreStrip<'a> {
         // Sort the keys, so that a column stays in place while other keys are written.
         strip.columns.sort_unstable_by_key(|column| column.values.key);
         strip
+    }
+
+    fn add_columns(&mut self, view: &View<'a>, keys: &Keys<'a>, width: u16, lines: u16) {
+        let mut candidates = keys_by_importance(view, keys);
+        candidates.truncate(KEYS_TRIED_MAX);
+        let Some(&first) = candidates.first() else { return };
+        let whole = |key, line| KeyColumn::pair(Pair::new(view, key, 2 * width + 2), line);
+        if whole(first, 0).width > width {
+            if width >= shorten::DISTINCT_WIDTH_MIN {
+                let hidden_keys_text = self.hidden_keys_text(view, &[whole(first, 0)], 0);
+                self.columns.push(KeyColumn::squeezed(view, first, &hidden_keys_text, width));
+            }
+            return;
+        }
+        let mut free = vec![width; lines.into()];
+        let (differing, agreed): (Vec<_>, Vec<_>) =
+            candidates.into_iter().partition(|key| keys.leading().binary_search(key).is_ok());
+        let add = |columns: &mut Vec<_>, free: &mut [u16], key| {
+            let whole = (0..lines).map(|line| whole(key, line));
+            let shortened = (0..)
+                .zip(&*free)
+                .map(|(line, free)| KeyColumn::pair(Pair::new(view, key, *free), line));
+            let column = whole.chain(shortened).find(|it| it.width <= free[usize::from(it.line)]);
+            if let Some(column) = column {
+                let free = &mut free[usize::from(column.line)];
+                *free = free.saturating_sub(column.width + 1);
+                columns.push(column);
+            }
+        };
+        for key in &differing {
+            add(&mut self.columns, &mut free, *key);
+        }
+        // Keys on which the servers agree would distract from a difference that is hidden.
+        if self.columns.len() < differing.len() || agreed.is_empty() {
+            return;
+        }
+        // The words for a missing key get room first. A play's strip has just the width of its keys, so it keeps them all.
+        for column in self.columns.iter_mut().filter(|_| !view.shows().has_own_pages) {
+            let free = &mut free[usize::from(column.line)];
+            let added_width = column.width_for_absence(view).min(*free);
+            column.width += added_width;
+            *free -= added_width;
+        }
+        for key in agreed {
+            add(&mut self.columns, &mut free, key);
+        }
     }
 
     /// Counts the keys that are not shown, and those of them that differ.
@@ -223,11 +249,13 @@ impl<'a> StoreStrip<'a> {
         pen.skip(1);
         let absence = if has_values { self.absence(view, node, pen.room()) } else { None };
         if let Some(absence) = absence.as_ref().filter(|it| cells(it.width()) == pen.room()) {
-            // The text needs the column of the mark. Its underline still shows that it differs.
+            // The text needs the column of the mark. Its style still shows whether it is outdated.
             pen.text(&absence.content, absence.style);
             return;
         }
-        if self.differing.contains(node.id()) {
+        if let Some(sign) = exclusion_sign(view, node) {
+            pen.symbol(sign, theme.label());
+        } else if self.differing.contains(node.id()) {
             // Use `≠` only on its own: `≠x=5` would read as "x is not 5".
             let mark =
                 if has_values || word_fits { theme.lags_sign() } else { theme.differs_sign() };
@@ -239,7 +267,14 @@ impl<'a> StoreStrip<'a> {
         if let Some(absence) = absence {
             pen.text(&absence.content, absence.style);
         } else if has_values {
-            self.draw_values(view, node, pen);
+            for line in 0..area.height {
+                self.draw_values(
+                    view,
+                    node,
+                    line,
+                    Pen::on(buffer, area, line, theme).go_to(STRIP_WIDTH_MIN),
+                );
+            }
         } else if word_fits {
             pen.text(&word, style);
         }
@@ -264,10 +299,11 @@ impl<'a> StoreStrip<'a> {
         Some(Span::styled(text, value_style(view, node, first.values.key)))
     }
 
-    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
-        for (position, column) in (1..).zip(&self.columns) {
+    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, line: u16, pen: &mut Pen<'_>) {
+        let columns: Vec<_> = self.columns.iter().filter(|column| column.line == line).collect();
+        for (position, column) in (1..).zip(&columns) {
             let KeyColumn { name, values, width, .. } = column;
-            let width_max = if position == self.columns.len() { pen.room() } else { *width };
+            let width_max = if position == columns.len() { pen.room() } else { *width };
             let text = match values.text_of(node.id()) {
                 Some(value) if column.is_name_in_heading => value.to_owned(),
                 Some(value) => format!("{name}={value}"),

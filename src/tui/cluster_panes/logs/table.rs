@@ -123,7 +123,8 @@ impl<'a> Table<'a> {
             self.style.servers.draw_headings(view, &mut Pen::on(buffer, servers, 0, theme));
         }
         entries::draw_indexes(view, &self.grid, has_servers, logs, buffer);
-        let strip = (!store.is_empty()).then(|| StoreStrip::new(view, store.width));
+        let strip =
+            (!store.is_empty()).then(|| StoreStrip::new(view, store.width, self.style.lines));
         if let Some(strip) = &strip {
             strip.draw_frame(view, self.style.kind, store, buffer);
         }

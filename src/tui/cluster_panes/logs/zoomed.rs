@@ -4,7 +4,7 @@
 //! index then has its own lines.
 
 use super::entry_cell::CellShape;
-use super::entry_text::cell_text;
+use super::entry_text::{cell_text, cell_width};
 use super::{entries, outline};
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
@@ -63,7 +63,7 @@ impl<'a> ZoomedLogs<'a> {
             .collect();
         let shape = CellShape::new(view.last_term(), area.width >= WIDTH_FOR_PADDING);
         let entries = lines.iter().flat_map(|line| &line.entries);
-        let longest = entries.map(|entry| columns(&cell_text(view, *entry, area.width))).max();
+        let longest = entries.map(|entry| cell_width(view, *entry, area.width)).max();
         let cell_width = shape.compact_width() + shape.added_width(longest.unwrap_or(0));
         let first_x = digits(view.last_index().0) + columns("▌#  ");
         let mut logs = Self { area, shape, first_x, cell_width, lines };

@@ -1,60 +1,54 @@
 //! The store as a band of three rows: a title, and a row of `key=value` for each of two groups of servers with equal
-//! stores. The title says what is left out. The [`table`](super::table) has everything.
+//! stores. A single group has both rows. The title says what is left out. The [`table`](super::table) has everything.
 
-use super::values::{KeyValues, group_name, value_style};
-use super::{equal_stores, key_counts};
+use super::values::{Pair, group_name, value_style};
+use super::{equal_stores, key_counts, no_store_note};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, shorten, words};
+use crate::tui::view_model::store_keys::{Exclusion, Keys, keys_by_importance};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 /// The band draws its own title, because that depends on what fits into its rows.
 pub(crate) const PANE: PaneRow = PaneRow { pane: Pane::StoreBand, name: "Store", ..PANE_DEFAULTS };
 
-/// The width of `s1,2,4,5`. The keys stay in their columns while the followers lag behind the leader.
+/// The width of `s1,2,4,5`. The keys stay in their columns while the followers lag behind the leader, unless
+/// that would hide a key.
 const NAME_WIDTH_MIN: u16 = 8;
 const GAP: u16 = 2;
 /// The width of `x=1`.
 const PAIR_WIDTH_MIN: u16 = 3;
 /// A pair of up to this width is never shortened for the sake of other keys.
 const UNSHORTENED_WIDTH_MAX: u16 = 22;
-/// The most keys that are tried. No band has room for more.
-const KEYS_TRIED_MAX: usize = 16;
+/// A row is full once this many keys have not fitted into it.
+const SKIPPED_KEYS_MAX: usize = 8;
+/// The rows below the title.
+const ROW_COUNT: usize = 2;
 
-struct Column<'a> {
-    name: String,
-    values: KeyValues<'a>,
+fn pair_text(pair: &Pair<'_>, node: NodeView<'_>) -> String {
+    match pair.values.text_of(node.id()) {
+        Some(value) => format!("{}={value}", pair.name),
+        None => format!("no {}", pair.name),
+    }
 }
 
-impl<'a> Column<'a> {
-    /// Shortens the key and its values to fit into `width`. The key keeps half of that if it needs it.
-    fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
-        let mut values = KeyValues::new(view, key, width);
-        let name_width = width.saturating_sub(1 + values.width().max(2)).max(width / 2);
-        let name = shorten::end(key, name_width, view.theme);
-        let value_width = width.saturating_sub(columns(&name) + 1);
-        if values.width() > value_width {
-            values = KeyValues::new(view, key, value_width);
-        }
-        Self { name, values }
-    }
+fn pair_width(pair: &Pair<'_>, groups: &[Group<'_>]) -> u16 {
+    groups.iter().map(|group| columns(&pair_text(pair, group.first))).max().unwrap_or(0)
+}
 
-    fn text(&self, node: NodeView<'_>) -> String {
-        match self.values.text_of(node.id()) {
-            Some(value) => format!("{}={value}", self.name),
-            None => format!("no {}", self.name),
-        }
-    }
+/// The pairs in each of a group's rows.
+type Lines<'a> = Vec<Vec<Pair<'a>>>;
 
-    fn width(&self, rows: &[Group<'_>]) -> u16 {
-        rows.iter().map(|row| columns(&self.text(row.first))).max().unwrap_or(0)
-    }
+/// Makes the pair for a key, given the free width in a row.
+type MakePair<'f, 'a> = &'f dyn Fn(&'a [u8], u16) -> Pair<'a>;
+
+fn pair_count(lines: &Lines<'_>) -> usize {
+    lines.iter().map(Vec::len).sum()
 }
 
 /// Running servers whose stores are equal.
@@ -67,39 +61,64 @@ struct Group<'a> {
 pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let stores = equal_stores(view);
-    let rows = shown_groups(view, &stores);
-    let left = 1 + rows.iter().map(|it| columns(&it.name)).fold(NAME_WIDTH_MIN, u16::max) + GAP;
+    let groups = shown_groups(view, &stores);
     let keys = Keys::of(view);
-    let shown = keys.as_ref().map_or_else(Vec::new, |keys| {
-        shown_columns(view, keys, &rows, area.width.saturating_sub(left))
-    });
-    let hidden_key_count = keys.as_ref().map_or(0, Keys::count) - shown.len();
-    let hidden = hidden_notes(view, hidden_key_count, stores.len() - rows.len());
+    let candidates = keys.as_ref().map_or_else(Vec::new, |keys| keys_by_importance(view, keys));
+    let layout = |name_width_min| {
+        let left =
+            1 + groups.iter().map(|it| columns(&it.name)).fold(name_width_min, u16::max) + GAP;
+        (left, shown_pairs(view, &candidates, &groups, area.width.saturating_sub(left)))
+    };
+    let (left, lines) =
+        std::cmp::max_by_key(layout(0), layout(NAME_WIDTH_MIN), |(_, lines)| pair_count(lines));
+    let hidden_key_count = keys.as_ref().map_or(0, Keys::count) - pair_count(&lines);
+    let hidden = hidden_notes(view, hidden_key_count, stores.len() - groups.len());
     let title = title(view, keys.as_ref(), &hidden, area.width);
     Heading::counting(theme, title).draw(PANE.name, false, theme, area, buffer);
 
-    if rows.is_empty() {
-        Pen::on(buffer, area, 1, theme).skip(1).text(super::NO_STORE, theme.faint());
+    if groups.is_empty() {
+        Pen::on(buffer, area, 1, theme).skip(1).text(no_store_note(view), theme.faint());
     }
-    for (y, row) in (1..).zip(&rows) {
-        let mut pen = Pen::on(buffer, area, y, theme);
-        pen.skip(1).text(&row.name, theme.loud().bold()).go_to(left);
-        let key_count = row.first.store().iter().len();
+    for (top, group) in (1..).zip(&groups) {
+        let mut pen = Pen::on(buffer, area, top, theme);
+        pen.skip(1).text(&group.name, theme.loud().bold()).go_to(left);
+        let key_count = group.first.store().iter().len();
         if key_count == 0 {
             pen.text("empty", theme.label());
-        } else if shown.is_empty() {
+        } else if pair_count(&lines) == 0 {
             pen.text(&words::count(key_count as u64, "key", "keys"), theme.label());
         } else {
-            for column in &shown {
-                let next_x = pen.column() + column.width(&rows) + GAP;
-                // A highlight in only one of two rows would look like a difference.
-                let is_same =
-                    rows.len() > 1 && column.text(rows[0].first) == column.text(rows[1].first);
-                let key = column.values.key;
-                let style = if is_same { theme.text() } else { value_style(view, row.first, key) };
-                pen.text(&column.text(row.first), style).go_to(next_x);
+            for (y, pairs) in (top..).zip(&lines) {
+                draw_pairs(
+                    view,
+                    pairs,
+                    group,
+                    &groups,
+                    Pen::on(buffer, area, y, theme).go_to(left),
+                );
             }
         }
+    }
+}
+
+fn draw_pairs(
+    view: &View<'_>,
+    pairs: &[Pair<'_>],
+    group: &Group<'_>,
+    groups: &[Group<'_>],
+    pen: &mut Pen<'_>,
+) {
+    for pair in pairs {
+        let next_x = pen.column() + pair_width(pair, groups) + GAP;
+        let text = pair_text(pair, group.first);
+        // A highlight in only one of two rows would look like a difference.
+        let is_same = groups.len() > 1 && groups.iter().all(|it| pair_text(pair, it.first) == text);
+        let style = if is_same {
+            view.theme.text()
+        } else {
+            value_style(view, group.first, pair.values.key)
+        };
+        pen.text(&text, style).go_to(next_x);
     }
 }
 
@@ -108,7 +127,7 @@ fn shown_groups<'a>(view: &View<'a>, stores: &[NodeSet]) -> Vec<Group<'a>> {
     let nodes = |servers: NodeSet| servers.iter().filter_map(|id| view.cluster.node(id));
     let mut stores = stores.to_vec();
     stores.sort_by_key(|servers| nodes(*servers).map(NodeView::applied_index).max());
-    if stores.len() > 2 {
+    if stores.len() > ROW_COUNT {
         stores.drain(1..stores.len() - 1);
     }
     stores.sort_by_key(|servers| servers.iter().next());
@@ -121,42 +140,52 @@ fn shown_groups<'a>(view: &View<'a>, stores: &[NodeSet]) -> Vec<Group<'a>> {
     stores.into_iter().filter_map(group).collect()
 }
 
-/// The keys that fit into `width`, in alphabetical order. A long pair is shortened, unless all keys fit whole.
-fn shown_columns<'a>(
+/// The pairs that fit into rows of `width`, each row in alphabetical order. Unless all keys fit
+/// whole, a long pair gets half a row, and a key that is left over gets the columns that are.
+fn shown_pairs<'a>(
     view: &View<'a>,
-    keys: &Keys<'a>,
-    rows: &[Group<'a>],
+    keys: &[&'a [u8]],
+    groups: &[Group<'a>],
     width: u16,
-) -> Vec<Column<'a>> {
-    let mut candidates = keys_by_importance(view, keys);
-    candidates.truncate(KEYS_TRIED_MAX);
-    let fill = |long_width: u16| {
-        let mut shown = Vec::new();
-        let mut free = width;
-        for key in &candidates {
-            if free < PAIR_WIDTH_MIN {
-                break;
-            }
-            let mut column = Column::new(view, key, width);
-            if column.width(rows) > UNSHORTENED_WIDTH_MAX && long_width < width {
-                column = Column::new(view, key, long_width);
-            }
-            if let Some(rest) = free.checked_sub(column.width(rows)) {
-                free = rest.saturating_sub(GAP);
-                shown.push(column);
+) -> Lines<'a> {
+    let fill = |passes: &[MakePair<'_, 'a>]| {
+        let mut lines: Lines<'a> =
+            (0..ROW_COUNT / groups.len().max(1)).map(|_| Vec::new()).collect();
+        let mut hidden = keys.to_vec();
+        for make_pair in passes {
+            for line in &mut lines {
+                let used: u16 = line.iter().map(|pair| pair_width(pair, groups) + GAP).sum();
+                let mut free = width.saturating_sub(used);
+                let mut position = 0;
+                while free >= PAIR_WIDTH_MIN && position < hidden.len().min(SKIPPED_KEYS_MAX) {
+                    let pair = make_pair(hidden[position], free);
+                    if let Some(rest) = free.checked_sub(pair_width(&pair, groups)) {
+                        free = rest.saturating_sub(GAP);
+                        line.push(pair);
+                        hidden.remove(position);
+                    } else {
+                        position += 1;
+                    }
+                }
             }
         }
-        shown
+        lines
     };
-    let mut shown = fill(width.saturating_sub(GAP) / 2);
-    if shown.len() == candidates.len() {
-        let whole = fill(width);
-        if whole.len() == shown.len() {
-            shown = whole;
-        }
+    let whole = |key, _| Pair::new(view, key, width);
+    let halved = |key, free| {
+        let pair = whole(key, free);
+        let is_long = pair_width(&pair, groups) > UNSHORTENED_WIDTH_MAX;
+        if is_long { Pair::new(view, key, width.saturating_sub(GAP) / 2) } else { pair }
+    };
+    let squeezed = |key, free| Pair::new(view, key, free);
+    let mut lines = fill(&[&whole]);
+    if pair_count(&lines) < keys.len() {
+        lines = fill(&[&halved, &squeezed]);
     }
-    shown.sort_unstable_by_key(|column| column.values.key);
-    shown
+    for line in &mut lines {
+        line.sort_unstable_by_key(|pair| pair.values.key);
+    }
+    lines
 }
 
 /// Says what is left out, and which key shows it, longest wording first. Empty if nothing is left out.
@@ -176,15 +205,22 @@ fn hidden_notes(view: &View<'_>, key_count: usize, group_count: usize) -> Vec<St
     vec![format!("{hidden} hidden [{key}]"), format!("{brief} [{key}]")]
 }
 
-/// Counts the keys and their differences, names the servers that are down, and ends with one of the `hidden` notes.
+/// Counts the keys and their differences, names the servers that are left out, and ends with one of the `hidden` notes.
 fn title(view: &View<'_>, keys: Option<&Keys<'_>>, hidden: &[String], width: u16) -> String {
-    let down: NodeSet = view.seen_nodes().filter(|it| !it.is_up()).map(NodeView::id).collect();
-    let down = (!down.is_empty()).then(|| format!("{} down", group_name(view, down)));
+    let excluded =
+        view.seen_nodes().filter_map(|node| Some((Exclusion::of(view, node)?, node.id())));
+    let note = |(exclusion, servers): (Exclusion, _)| {
+        format!("{} {}", group_name(view, servers), exclusion.word())
+    };
+    let excluded: Vec<_> = words::group_servers(excluded).into_iter().map(note).collect();
     let counts = key_counts(keys);
     let mut wordings = Vec::new();
-    for counts in [counts.first(), counts.last(), None] {
+    let [long, short] = [counts.first(), counts.last()];
+    for (counts, excluded) in
+        [(long, &excluded[..]), (short, &excluded), (None, &excluded), (None, &[])]
+    {
         for hidden in [hidden.first(), hidden.last()] {
-            let parts = counts.into_iter().chain(&down).chain(hidden);
+            let parts = counts.into_iter().chain(excluded).chain(hidden);
             wordings.push(parts.map(String::as_str).collect::<Vec<_>>().join(", "));
         }
     }

@@ -17,7 +17,7 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::store_keys::{Keys, recent_keys};
+use crate::tui::view_model::store_keys::{Keys, compared_servers, recent_keys};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -47,7 +47,15 @@ pub(crate) const PANE: PaneRow = PaneRow {
 const HEIGHT_FOR_REQUESTS: u16 = 20;
 /// The number of rows of keys that the table gets before the requests get any.
 const KEY_ROWS_MIN: u16 = 4;
-const NO_STORE: &str = "A server that is down has no store.";
+
+/// Says why there is no store to show.
+fn no_store_note(view: &View<'_>) -> &'static str {
+    if view.seen_nodes().any(NodeView::is_up) {
+        "No member is known to be up."
+    } else {
+        "A server that is down has no store."
+    }
+}
 
 fn key_texts(view: &View<'_>) -> Vec<String> {
     let Some(keys) = Keys::of(view) else { return Vec::new() };
@@ -75,13 +83,13 @@ fn key_counts(keys: Option<&Keys<'_>>) -> Vec<String> {
     }
 }
 
-/// Groups the servers that are up by a property, in the order of each group's first server.
+/// Groups the compared servers by a property, in the order of each group's first server.
 fn live_groups<'a, T: PartialEq>(
     view: &View<'a>,
     property: impl Fn(NodeView<'a>) -> T,
 ) -> Vec<NodeSet> {
-    let live = view.seen_nodes().filter(|node| node.is_up());
-    let groups = words::group_servers(live.map(|node| (property(node), node.id())));
+    let groups =
+        words::group_servers(compared_servers(view).map(|node| (property(node), node.id())));
     groups.into_iter().map(|(_, servers)| servers).collect()
 }
 
@@ -94,18 +102,17 @@ fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.stores || view.simulation.shows_stores()
 }
 
-/// The height that the table needs to show its first few keys.
-fn table_height_min(view: &View<'_>) -> u16 {
-    let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
-    HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
-}
-
 /// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
         return split_top(area, area.height);
     }
-    let height = area.height.div_ceil(2).max(table_height_min(view));
+    let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
+    let key_rows = cells(key_count).max(1);
+    // The keys also get the rows that the requests leave free.
+    let free_height = area.height.saturating_sub(1 + requests::height(view, area).max(1));
+    let height = area.height.div_ceil(2).max(HEADER_ROWS + key_rows.min(KEY_ROWS_MIN));
+    let height = height.max(free_height.min(key_rows.saturating_add(HEADER_ROWS)));
     // The requests need two rows, with their heading. If the user asked for them, they get those rows even if the keys
     // must then scroll.
     let height_max = area.height.saturating_sub(2);
@@ -123,7 +130,7 @@ fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
 
 /// The keys to show, or else the note that takes their place.
 fn visible_keys<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'static str> {
-    let keys = Keys::of(view).ok_or(NO_STORE)?;
+    let keys = Keys::of(view).ok_or_else(|| no_store_note(view))?;
     let extent = extent(view, Some(&keys), area);
     let count = extent.count;
     if count == 0 {

@@ -4,9 +4,9 @@ use crate::session::RequestRecord;
 use crate::sim::cluster::event::RequestId;
 use crate::tui::state::layout::below_heading;
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::{View, shorten, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -33,14 +33,22 @@ pub(crate) fn listed(view: &View<'_>, store: Rect) -> Vec<RequestId> {
     rows.iter().filter(|row| row.is_shown_in_full).map(|row| row.record.id).collect()
 }
 
+/// The lines that the requests would fill in an area.
+pub(super) fn height(view: &View<'_>, area: Rect) -> u16 {
+    cells(rows(view, area).iter().map(|row| row.status_lines.len()).sum::<usize>())
+}
+
 /// The rows that fit into an area, newest first.
 fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
     if !view.shows().explanations {
         return Vec::new();
     }
     let records = || view.simulation.requests().iter().rev().take(area.height.into());
-    let width_of = |record: &RequestRecord| columns(&words::request_in_brief(&record.what));
-    let request_width = records().map(width_of).max().unwrap_or(0).min(area.width / 3);
+    let width_of = |record: &RequestRecord| {
+        columns(&words::request_in_brief(view, &record.what, words::REQUEST_WIDTH_MAX))
+    };
+    let width_max = (area.width / 3).max(shorten::PAIR_WIDTH_MIN);
+    let request_width = records().map(width_of).max().unwrap_or(0).min(width_max);
     let is_wide = area.width >= WIDTH_FOR_LONG_WORDING;
     let server_prefix = if is_wide { "at " } else { "" };
     let server_width = columns(server_prefix) + 3;
@@ -51,10 +59,17 @@ fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
         let status_x =
             request_width + 2 + if record.node.is_some() || is_wide { server_width } else { 0 };
         let status = words::request_status(view, record);
-        let mut status_lines = wrap(&status.content, area.width.saturating_sub(status_x));
-        // The pen cuts a long value, and a status that has no room to wrap.
+        let status_width = area.width.saturating_sub(status_x);
+        let mut status_lines = wrap(&status.content, status_width);
+        // The pen cuts a status that has no room to wrap, so a value is shortened to end before the cut.
         let is_status_cut = status_lines.len() > STATUS_HEIGHT_MAX.min(free_height);
         if is_status_cut {
+            let value_width = status_width.saturating_sub(columns("value :…"));
+            let status = words::request_status_with(
+                view,
+                record,
+                value_width.max(shorten::DISTINCT_WIDTH_MIN),
+            );
             status_lines = vec![status.content.into_owned()];
         }
         let Some(rest) = free_height.checked_sub(status_lines.len()) else { break };
@@ -84,7 +99,7 @@ pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let area = below_heading(area);
     let mut y = 0;
     for row in rows(view, area).iter().rev() {
-        let request = words::request_in_brief(&row.record.what);
+        let request = words::request_in_brief(view, &row.record.what, row.request_width);
         let mut pen = Pen::on(buffer, area, y, theme);
         pen.skip(1).left(&request, row.request_width, theme.text());
         pen.skip(1).text(&row.server, theme.label());

@@ -1,7 +1,7 @@
 //! The table of the Store pane, in the first of three forms that fits: a column per server, a column per group of
 //! servers with equal stores, or a row per value. Each value appears under or beside the names of its servers.
 
-use super::values::{KeyValues, NOT_SET, group_name, hidden_keys, value_style};
+use super::values::{KeyValues, NOT_SET, exclusion_sign, group_name, hidden_keys, value_style};
 use super::{equal_stores, live_groups};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
@@ -96,8 +96,7 @@ impl<'a> Table<'_, 'a> {
     }
 
     fn key_names(&self, width: u16) -> Vec<String> {
-        let keys: Vec<_> = self.visible.keys.iter().map(|(_, key)| *key).collect();
-        shorten::distinct(&keys, width, self.view.theme)
+        self.visible.keys.iter().map(|(_, key)| shorten::text(self.view, key, width)).collect()
     }
 
     fn live_nodes(&self, servers: NodeSet) -> impl Iterator<Item = NodeView<'a>> {
@@ -122,7 +121,7 @@ impl<'a> Table<'_, 'a> {
         columns(&group_name(self.view, servers)).max(cells(self.applied(servers).width()))
     }
 
-    /// One column per group of servers with equal stores, if they fit. Servers that are down get one if there is room.
+    /// One column per group of servers with equal stores, if they fit. The other servers get theirs if there is room.
     fn group_columns(
         &self,
         stores: &[NodeSet],
@@ -131,6 +130,9 @@ impl<'a> Table<'_, 'a> {
     ) -> Option<Vec<Column>> {
         let down: NodeSet =
             self.view.seen_nodes().filter(|it| !it.is_up()).map(NodeView::id).collect();
+        let excluded = self.view.seen_nodes().filter(|it| exclusion_sign(self.view, *it).is_some());
+        let others: Vec<_> =
+            excluded.map(|it| NodeSet::from_iter([it.id()])).chain([down]).collect();
         let column = |servers: NodeSet, not_set_width| {
             let first = self.live_nodes(servers).next();
             let widths = values
@@ -138,9 +140,9 @@ impl<'a> Table<'_, 'a> {
                 .filter_map(|it| Some(it.text_of(first?.id()).map_or(not_set_width, columns)));
             Column { servers, width: widths.fold(self.header_width(servers), u16::max) }
         };
-        let attempts = [down, NodeSet::EMPTY].map(|down| [(down, columns(NOT_SET)), (down, 1)]);
-        attempts.into_iter().flatten().find_map(|(down, not_set_width)| {
-            let groups = stores.iter().copied().chain([down]).filter(|it| !it.is_empty());
+        let attempts = [&others[..], &[]].map(|others| [(others, columns(NOT_SET)), (others, 1)]);
+        attempts.into_iter().flatten().find_map(|(others, not_set_width)| {
+            let groups = stores.iter().chain(others).copied().filter(|it| !it.is_empty());
             let mut groups: Vec<_> = groups.map(|servers| column(servers, not_set_width)).collect();
             groups.sort_by_key(|column| column.servers.iter().next());
             let needed =
@@ -269,7 +271,12 @@ impl<'a> Table<'_, 'a> {
         let height = usize::from(self.area.height.saturating_sub(1));
         while blocks.len() > 1 && row_count(&blocks) > height {
             let last = blocks.len() - 1;
-            blocks.remove(if blocks[last][0].position == self.visible.cursor { 0 } else { last });
+            let has_cursor = blocks[last][0].position == self.visible.cursor;
+            // Rather than leave rows free, show only some of the last key's values.
+            if !has_cursor && row_count(&blocks[..last]) < height {
+                break;
+            }
+            blocks.remove(if has_cursor { 0 } else { last });
         }
         let mut note = hidden_keys(self.visible.count - blocks.len(), self.area.width);
         let mut rows: Vec<_> = blocks.into_iter().flatten().collect();
@@ -289,10 +296,12 @@ impl<'a> Table<'_, 'a> {
     fn applied(&self, servers: NodeSet) -> Span<'static> {
         let theme = self.view.theme;
         let indexes = || self.live_nodes(servers).map(NodeView::applied_index);
+        let sign = String::from_iter(
+            self.live_nodes(servers).find_map(|it| exclusion_sign(self.view, it)),
+        );
         match indexes().min().zip(indexes().max()) {
             None => Span::styled(theme.signs.down.to_string(), theme.lost()),
-            Some((low, high)) if low == high => Span::styled(format!("#{low}"), theme.label()),
-            Some((low, high)) => Span::styled(format!("#{low}-{high}"), theme.label()),
+            Some((low, high)) => Span::styled(sign + &words::entries(low, high), theme.label()),
         }
     }
 

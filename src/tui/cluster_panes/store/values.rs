@@ -5,7 +5,7 @@ use crate::raft::node::Event;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::tui::toolkit::pen::columns;
-use crate::tui::view_model::store_keys::reference_server;
+use crate::tui::view_model::store_keys::{Exclusion, reference_server};
 use crate::tui::view_model::{View, shorten, words};
 use ratatui::style::Style;
 
@@ -13,8 +13,6 @@ use ratatui::style::Style;
 const HIGHLIGHT_TICKS: u64 = 3;
 /// The highlight ends earlier if this many events have followed.
 const HIGHLIGHT_EVENTS: usize = 32;
-/// Values need this many columns to be told apart.
-pub(crate) const VALUE_WIDTH_MIN: u16 = 4;
 pub(crate) const NOT_SET: &str = "not set";
 /// The texts that are shown in place of a missing value. A real value that equals one of them is quoted.
 const PLACEHOLDERS: [&str; 7] = [NOT_SET, "unset", "n/a", "down", "empty", "·", "."];
@@ -30,7 +28,7 @@ impl<'a> KeyValues<'a> {
     pub(crate) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
         let held = view.seen_nodes().filter_map(|node| Some((value_of(node, key)?, node.id())));
         let (values, servers): (Vec<_>, Vec<_>) = words::group_servers(held).into_iter().unzip();
-        let texts = shorten::distinct(&values, width, view.theme).into_iter().map(|text| {
+        let texts = values.iter().map(|value| shorten::text(view, value, width)).map(|text| {
             if PLACEHOLDERS.contains(&text.as_str()) { format!("\"{text}\"") } else { text }
         });
         Self { key, groups: texts.zip(servers).collect() }
@@ -44,6 +42,38 @@ impl<'a> KeyValues<'a> {
         let (text, _) = self.groups.iter().find(|(_, servers)| servers.contains(server))?;
         Some(text)
     }
+}
+
+/// A key and its values, to be shown as `key=value`.
+pub(crate) struct Pair<'a> {
+    pub(crate) name: String,
+    pub(crate) values: KeyValues<'a>,
+}
+
+impl<'a> Pair<'a> {
+    /// Shortens the key and its values to fit into `width`, but never so far that they could be mistaken for others. The key
+    /// keeps half of the width if it needs it.
+    pub(crate) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
+        let mut values = KeyValues::new(view, key, width.max(shorten::DISTINCT_WIDTH_MIN));
+        // `no key` is as wide as a pair with a value of two columns.
+        let name_width = width.saturating_sub(1 + values.width().max(2)).max(width / 2);
+        let name = shorten::key(view, key, name_width.max(shorten::DISTINCT_WIDTH_MIN));
+        let value_width = width.saturating_sub(columns(&name) + 1).max(shorten::DISTINCT_WIDTH_MIN);
+        if values.width() > value_width {
+            values = KeyValues::new(view, key, value_width);
+        }
+        Self { name, values }
+    }
+}
+
+/// Marks a server that has a store, but is not compared with the others.
+pub(crate) fn exclusion_sign(view: &View<'_>, node: NodeView<'_>) -> Option<char> {
+    let exclusion = Exclusion::of(view, node).filter(|_| node.is_up())?;
+    Some(if exclusion == Exclusion::Silent {
+        view.theme.signs.held
+    } else {
+        view.theme.signs.outside
+    })
 }
 
 /// Names a set of servers: `all` or `s1,3-5`. It has no spaces, which would make one heading look like several.
@@ -73,11 +103,19 @@ fn value_of<'a>(node: NodeView<'a>, key: &[u8]) -> Option<&'a [u8]> {
     node.store().get(key).map(|entry| &*entry.value)
 }
 
-/// Returns a value's style. It is underlined if the server that has applied most has a different value, and has the
-/// colour of its entry if it has just been applied.
+/// Returns a value's style. It is dim if it is outdated or does not count, and has the colour of its entry if it has just
+/// been applied.
 pub(crate) fn value_style(view: &View<'_>, node: NodeView<'_>, key: &[u8]) -> Style {
-    let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
-    let style = if differs { view.theme.loud().bold().underlined() } else { view.theme.text() };
+    let style = view.theme.text();
+    let Some(reference) = reference_server(view).filter(|_| Exclusion::of(view, node).is_none())
+    else {
+        return view.theme.faint();
+    };
+    if value_of(node, key) != value_of(reference, key) {
+        // If both have applied equally many entries, neither value is the newer one.
+        let lags = node.applied_index() < reference.applied_index();
+        return if lags { view.theme.faint() } else { view.theme.lost().underlined() };
+    }
     if let Some(entry) = node.store().get(key)
         && previous_applied_index(view, node).is_some_and(|index| entry.set_by > index)
         && let Some(term) = node.log().term_at(entry.set_by)

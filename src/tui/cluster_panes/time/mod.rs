@@ -320,7 +320,7 @@ impl Canvas<'_> {
         }
         // Where labels would touch, the newest wins.
         for (column, request) in labels.into_iter().rev() {
-            row.write(column, &words::request(request), theme.label(), self.buffer);
+            row.write(column, &words::request(view, request), theme.label(), self.buffer);
         }
     }
 

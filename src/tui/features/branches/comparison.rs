@@ -2,8 +2,10 @@
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
+use crate::raft::log::wire::decode_command;
 use crate::raft::node::Role;
 use crate::raft::state::Store;
+use crate::sim::cluster::client_texts::{ClientTexts, Keep, in_log};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::links::{LinkFault, faulty_links};
@@ -11,17 +13,20 @@ use crate::sim::explain::reach::Reach;
 use crate::sim::history::compare::Difference;
 use crate::sim::play::condition::role_in_words;
 use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::shorten;
 use crate::tui::view_model::words::{self, split_in_short};
-use std::collections::BTreeSet;
 
 /// The most differing keys that are listed for two stores.
 const KEYS_MAX: usize = 4;
 /// The most entries that are listed for a log.
 const ENTRIES_MAX: usize = 3;
-/// The most characters of a key or a value.
-const TEXT_CHARS_MAX: usize = 12;
+/// The most columns of a key or a value.
+const TEXT_WIDTH_MAX: u16 = 16;
 /// The most cut links that are listed.
 const CUTS_MAX: usize = 4;
+
+/// Escapes and shortens a key or a value.
+type Display<'a> = &'a dyn Fn(&[u8]) -> String;
 
 /// The differences between two moments. Servers with the same difference share a sentence.
 pub(super) fn sentences(
@@ -41,8 +46,11 @@ pub(super) fn sentences(
 
     add_stale_leaders(facts_here, facts_there, &mut differences);
     differences.sort_by_key(rank);
+    let texts = compared_texts([here, there], &differences);
+    let display =
+        |bytes: &[u8]| shorten::among(|| &texts, bytes, TEXT_WIDTH_MAX, Keep::Start, theme);
     let groups = words::group_servers(differences.iter().flat_map(|difference| {
-        let (node, texts) = difference_texts(facts_here, facts_there, difference);
+        let (node, texts) = difference_texts(facts_here, facts_there, difference, &display);
         texts.into_iter().map(move |text| (text, node))
     }));
     if groups.is_empty() {
@@ -53,6 +61,29 @@ pub(super) fn sentences(
         sentences.push(format!("{}: {text}", nodes.listed()));
     }
     sentences
+}
+
+/// The keys and values that the sentences may name.
+fn compared_texts(clusters: [ClusterView<'_>; 2], differences: &[Difference]) -> ClientTexts {
+    let mut texts = Vec::new();
+    for difference in differences {
+        let nodes = |id| clusters.iter().filter_map(move |cluster| cluster.node(id));
+        match *difference {
+            Difference::Log(id, index) | Difference::Command(id, index) => {
+                texts.extend(nodes(id).flat_map(|node| in_log(node.log(), index)));
+            }
+            Difference::Store(id) => {
+                let stores: Vec<_> = nodes(id).map(NodeView::store).collect();
+                let [here, there] = stores[..] else { continue };
+                for key in here.differing_keys(there, KEYS_MAX) {
+                    texts.push(key);
+                    texts.extend(stores.iter().filter_map(|store| Some(&*store.get(key)?.value)));
+                }
+            }
+            _ => {}
+        }
+    }
+    ClientTexts::new(texts)
 }
 
 fn heading(here: ClusterView<'_>, there: ClusterView<'_>) -> String {
@@ -128,6 +159,7 @@ fn difference_texts(
     facts_here: &Facts<'_>,
     facts_there: &Facts<'_>,
     difference: &Difference,
+    display: Display<'_>,
 ) -> (NodeId, Vec<String>) {
     let here = facts_here.view;
     let there = facts_there.view;
@@ -143,17 +175,22 @@ fn difference_texts(
             (node, vec![format!("knows to be committed: {commits}")])
         }
         Difference::Log(node, from) => {
-            let logs = contrast(&log_text(here, node, from), &log_text(there, node, from));
+            let logs = contrast(
+                &log_text(here, node, from, display),
+                &log_text(there, node, from, display),
+            );
             (node, vec![format!("log from entry {from} on: {logs}")])
         }
         Difference::Command(node, index) => {
-            let entries =
-                contrast(&entry_text_at(here, node, index), &entry_text_at(there, node, index));
+            let entries = contrast(
+                &entry_text_at(here, node, index, display),
+                &entry_text_at(there, node, index, display),
+            );
             (node, vec![format!("entry {index}: {entries}")])
         }
         Difference::Store(node) => match (here.node(node), there.node(node)) {
             (Some(node_here), Some(node_there)) => {
-                (node, store_differences(node_here.store(), node_there.store()))
+                (node, store_differences(node_here.store(), node_there.store(), display))
             }
             _ => (node, Vec::new()),
         },
@@ -169,18 +206,14 @@ fn commit_text(commit_index: Index) -> String {
 }
 
 /// How two stores differ, one text per key: `store has x=2 here, x=1 there`.
-fn store_differences(here: &Store, there: &Store) -> Vec<String> {
-    let mut differing_keys = BTreeSet::new();
-    for (key, _) in here.iter().chain(there.iter()) {
-        let value_here = here.get(key).map(|entry| &entry.value);
-        let value_there = there.get(key).map(|entry| &entry.value);
-        if value_here != value_there {
-            differing_keys.insert(key);
-        }
-    }
+fn store_differences(here: &Store, there: &Store, display: Display<'_>) -> Vec<String> {
+    let differing_keys = here.differing_keys(there, usize::MAX);
     let mut texts = Vec::new();
     for key in differing_keys.iter().take(KEYS_MAX) {
-        texts.push(format!("store has {}", contrast(&key_text(here, key), &key_text(there, key))));
+        texts.push(format!(
+            "store has {}",
+            contrast(&key_text(here, key, display), &key_text(there, key, display))
+        ));
     }
     let unlisted = differing_keys.len().saturating_sub(KEYS_MAX);
     if unlisted > 0 {
@@ -190,29 +223,37 @@ fn store_differences(here: &Store, there: &Store) -> Vec<String> {
 }
 
 /// `x=2`, or that the store lacks the key. The quotes keep a key such as `room` from being read as a word.
-fn key_text(store: &Store, key: &[u8]) -> String {
-    let name = words::clipped(key, TEXT_CHARS_MAX);
+fn key_text(store: &Store, key: &[u8], display: Display<'_>) -> String {
+    let name = display(key);
     match store.get(key) {
-        Some(entry) => format!("{name}={}", words::clipped(&entry.value, TEXT_CHARS_MAX)),
+        Some(entry) => format!("{name}={}", display(&entry.value)),
         None => format!("no key `{name}`"),
     }
 }
 
 /// An entry as the logs show it: `2 x=5`.
-fn entry_text(entry: Entry<'_>) -> String {
-    format!("{} {}", entry.term, words::payload_in_brief(entry.payload))
+fn entry_text(entry: Entry<'_>, display: Display<'_>) -> String {
+    let command = decode_command(entry.payload.as_bytes()).map(|it| it.in_brief(display));
+    format!("{} {}", entry.term, command.unwrap_or_else(|_| words::payload_in_brief(entry.payload)))
 }
 
 /// Empty if the server has no entry at this index.
-fn entry_text_at(cluster: ClusterView<'_>, id: NodeId, index: Index) -> String {
+fn entry_text_at(
+    cluster: ClusterView<'_>,
+    id: NodeId,
+    index: Index,
+    display: Display<'_>,
+) -> String {
     let entry = cluster.node(id).and_then(|node| node.log().entry(index));
-    entry.map(entry_text).unwrap_or_default()
+    entry.map(|it| entry_text(it, display)).unwrap_or_default()
 }
 
 /// A server's entries from an index on, as the logs show them: `2 x=5, 2 x=6`, or `nothing`.
-fn log_text(cluster: ClusterView<'_>, id: NodeId, from: Index) -> String {
+fn log_text(cluster: ClusterView<'_>, id: NodeId, from: Index, display: Display<'_>) -> String {
     let entries = match cluster.node(id) {
-        Some(node) => first_few(node.log().iter_from(from).map(entry_text), ENTRIES_MAX),
+        Some(node) => {
+            first_few(node.log().iter_from(from).map(|it| entry_text(it, display)), ENTRIES_MAX)
+        }
         None => Vec::new(),
     };
     if entries.is_empty() { "nothing".to_owned() } else { entries.join(", ") }

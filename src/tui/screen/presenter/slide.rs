@@ -120,7 +120,7 @@ pub(super) fn lines(view: &View<'_>, page: &SlidePage, area: Rect) -> Vec<Line<'
     // In a client's key or value, a backtick is no markup.
     let mut requests = view.simulation.requests().iter();
     let has_backtick = lines.iter().any(|line| line.to_string().contains('`'));
-    if has_backtick && !requests.any(|record| words::request(&record.what).contains('`')) {
+    if has_backtick && !requests.any(|record| words::request(view, &record.what).contains('`')) {
         code_spans::make_bold(&mut lines);
     }
     lines

@@ -140,7 +140,7 @@ impl<'a> RowFormatter<'a> {
                 lines.extend(paragraph(reply, answer_width, theme.text()));
                 with_letter(*letter, keycap_style(theme), lines)
             }
-            SheetRow::Fact { name, value, remark } => vec![fact_line(theme, name, value, remark)],
+            SheetRow::Fact { name, value, remark } => self.fact_lines(name, value, remark),
             SheetRow::Line(line) => vec![line.clone()],
             SheetRow::Rpc(row) => rpc_lines(row, theme, self.text_width),
             SheetRow::KeyHint { key, label, is_next } => {
@@ -153,6 +153,20 @@ impl<'a> RowFormatter<'a> {
                 vec![self.impossible_line(sign, name, reason)]
             }
         }
+    }
+
+    /// A value that is too long wraps, because its end may be all that tells it from another.
+    fn fact_lines(&self, name: &str, value: &str, remark: &str) -> Vec<Line<'static>> {
+        let width = self.text_width.saturating_sub(FACT_NAME_WIDTH);
+        if columns(value) <= width {
+            return vec![fact_line(self.theme, name, value, remark)];
+        }
+        let parts = wrap(value, width);
+        let line = |(number, part): (usize, &String)| {
+            let name = if number == 1 { name } else { "" };
+            fact_line(self.theme, name, part, if number == parts.len() { remark } else { "" })
+        };
+        (1..).zip(&parts).map(line).collect()
     }
 
     /// Saves lines by joining the shortest neighbours first. A step is split only if it is longer than a line.

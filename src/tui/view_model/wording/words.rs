@@ -1,23 +1,27 @@
 //! Text formatting shared by the panes: commands, entries, requests, and escaping and clipping of untrusted text.
 
+use super::shorten;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::{Entry, LogPosition};
+use crate::raft::log::wire::decode_command;
+use crate::raft::log::{Entry, LogPosition, Payload};
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
-use crate::raft::text::visible;
+use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::session::RequestRecord;
 use crate::sim::check::Invariant;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
+use crate::sim::cluster::event::clauses::request_with;
+use crate::sim::cluster::event::{Outcome, TransferFailure, UnknownReason};
+use crate::sim::explain::wording::names;
 use crate::sim::explain::wording::processes::reads_all_keys;
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::KeyBinding;
@@ -25,15 +29,13 @@ use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
-pub(crate) use crate::sim::explain::wording::names::{
-    as_noun, clipped, clipped_for_line, payload, payload_in_brief, value,
-};
+pub(crate) use crate::sim::explain::wording::names::{as_noun, clipped, payload_in_brief, value};
+
+/// The most columns of a request in a list.
+pub(crate) const REQUEST_WIDTH_MAX: u16 = 80;
 
 /// The longest suffix of a text that fits into `width` columns.
 pub(crate) fn tail(text: &str, width: u16) -> &str {
-    if columns(text) <= width {
-        return text;
-    }
     let mut used_columns = 0_u16;
     let mut start = text.len();
     for (offset, _) in text.grapheme_indices(true).rev() {
@@ -71,14 +73,17 @@ pub(crate) fn capitalized(text: &str) -> String {
     }
 }
 
-/// A single request in short form: `x=7`, `x=7 c1:2`, `read x`.
-pub(crate) fn request_in_brief(request: &Request) -> String {
+/// A single request in short form, shortened to `width` columns: `x=7`, `x=7 c1:2`, `read x`.
+pub(crate) fn request_in_brief(view: &View<'_>, request: &Request, width: u16) -> String {
     if let Request::Numbered { serial, what: inner } = request {
-        return format!("{} c{}:{}", request_in_brief(inner), serial.client, serial.number);
+        let serial = format!(" c{}:{}", serial.client, serial.number);
+        let width = width.saturating_sub(columns(&serial)).max(shorten::PAIR_WIDTH_MIN);
+        return request_in_brief(view, inner, width) + &serial;
     }
+    let key_width = width.saturating_sub(columns("read "));
     match request.as_command() {
-        Some(command) => command.in_brief(clipped_for_line),
-        None => self::request(request),
+        Some(command) => shorten::command(view, command, width),
+        None => request_with(request, &|key| shorten::text(view, key, key_width)),
     }
 }
 
@@ -92,8 +97,16 @@ pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
 }
 
 /// A client's request: `set x=7`.
-pub(crate) fn request(request: &Request) -> String {
-    event::request(request, clipped_for_line)
+pub(crate) fn request(view: &View<'_>, request: &Request) -> String {
+    request_with(request, &|bytes| shorten::for_line(view, bytes))
+}
+
+/// An entry's payload: `set x=7`, `no-op`.
+pub(crate) fn payload(view: &View<'_>, payload: Payload<'_>) -> String {
+    match decode_command(payload.as_bytes()) {
+        Ok(command) => command.in_words(|bytes| shorten::for_line(view, bytes)),
+        Err(_) => names::payload(payload),
+    }
 }
 
 /// Formats seconds in the largest unit of which there are at least two: `3 s`, `5 min`, `9 h`.
@@ -123,19 +136,24 @@ pub(crate) fn selected_entry_text(view: &View<'_>, width: u16) -> String {
     let index = view.chosen_index().unwrap_or(Index::FIRST);
     let Some(entry) = node.log().entry(index) else {
         return match node.snapshot().filter(|snapshot| index <= snapshot.last.index) {
-            Some(snapshot) => compacted_entry(node, snapshot, index),
+            Some(snapshot) => compacted_entry(view, node, snapshot, index, width),
             None => format!("{} has no entry #{index}", node.id()),
         };
     };
     let fate = view.facts.fate(node, entry);
-    let command = payload_in_brief(entry.payload);
     let term = entry.term;
+    let bare = format!("#{index} t{term}: {}", fate.short);
+    let command_width = width.saturating_sub(columns(&bare) + 1).max(shorten::PAIR_WIDTH_MIN);
+    let command = match decode_command(entry.payload.as_bytes()) {
+        Ok(command) => shorten::command(view, command, command_width),
+        Err(_) => payload_in_brief(entry.payload),
+    };
     first_that_fits(
         [
-            entry_sentence(entry, &fate.long),
-            entry_sentence(entry, &fate.short),
+            entry_sentence(view, entry, &fate.long),
+            entry_sentence(view, entry, &fate.short),
             format!("#{index} {command} t{term}: {}", fate.short),
-            format!("#{index} t{term}: {}", fate.short),
+            bare,
         ],
         width,
     )
@@ -145,30 +163,48 @@ pub(crate) fn selected_entry_text(view: &View<'_>, width: u16) -> String {
 const KEYS_SEARCHED_MAX: usize = 10_000;
 
 /// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
-fn compacted_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
+fn compacted_entry(
+    view: &View<'_>,
+    node: NodeView<'_>,
+    snapshot: &Snapshot,
+    index: Index,
+    width: u16,
+) -> String {
+    let start = format!("#{index} is in {}'s snapshot up to #{}, ", node.id(), snapshot.last.index);
     let mut store_entries = snapshot.store.iter().take(KEYS_SEARCHED_MAX);
     let fate = match store_entries.find(|(_, entry)| entry.set_by == index) {
         Some((key, entry)) => {
             let command = Command::Set { key, value: &entry.value };
-            format!("which has its {}", command.in_brief(clipped_for_line))
+            let width = width.saturating_sub(columns(&start) + columns("which has its "));
+            let width = width.max(shorten::PAIR_WIDTH_MIN);
+            format!("which has its {}", shorten::command(view, command, width))
         }
         None if snapshot.store.iter().len() <= KEYS_SEARCHED_MAX => {
             "and has been overwritten, or set nothing".to_owned()
         }
         None => "with many others".to_owned(),
     };
-    format!("#{index} is in {}'s snapshot up to #{}, {fate}", node.id(), snapshot.last.index)
+    start + &fate
 }
 
 /// An entry as a whole sentence: `#13 set x=7, term 4: on s3; 2 more disks needed for a majority`.
-pub(crate) fn entry_sentence(entry: Entry<'_>, fate: &str) -> String {
-    format!("#{} {}, term {}: {fate}", entry.index, payload(entry.payload), entry.term)
+pub(crate) fn entry_sentence(view: &View<'_>, entry: Entry<'_>, fate: &str) -> String {
+    format!("#{} {}, term {}: {fate}", entry.index, payload(view, entry.payload), entry.term)
 }
 
 /// A request's status. Red if it is stuck or was refused, or if its outcome will never be known.
 pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
+    request_status_with(view, record, cells(TEXT_CHARS_MAX))
+}
+
+/// Like [`request_status`], with at most `value_width` columns for a value that was read.
+pub(crate) fn request_status_with(
+    view: &View<'_>,
+    record: &RequestRecord,
+    value_width: u16,
+) -> Span<'static> {
     let Some((outcome, tick)) = &record.outcome else { return pending_status(view, record) };
-    let mut text = outcome_text(view, record, outcome);
+    let mut text = outcome_text(view, record, outcome, value_width);
     let ticks_taken = tick.0.saturating_sub(record.asked.0);
     if *outcome == Outcome::Ok && ticks_taken > 0 {
         text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
@@ -179,14 +215,20 @@ pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'s
 }
 
 /// An outcome stays on the screen while the cluster moves on, so it is in the past tense.
-fn outcome_text(view: &View<'_>, record: &RequestRecord, outcome: &Outcome) -> String {
+fn outcome_text(
+    view: &View<'_>,
+    record: &RequestRecord,
+    outcome: &Outcome,
+    value_width: u16,
+) -> String {
     let server = record.node.map_or("nobody".to_owned(), |node| node.to_string());
+    let display = |value: &[u8]| shorten::text(view, value, value_width);
     let is_of_processes = view.is_replay() || view.simulation.news_of_servers().is_some();
     // A server process may also have stopped cleanly.
     let crashed = if is_of_processes { "went down" } else { "crashed" };
     match outcome {
         Outcome::Ok => "ok".to_owned(),
-        Outcome::Value(value) => format!("value {}", clipped_for_line(value)),
+        Outcome::Value(value) => format!("value {}", display(value)),
         Outcome::Absent => "no such key".to_owned(),
         Outcome::Refused(why) => refused_request_status(*why, &server),
         Outcome::Transferred(leader) => format!("{leader} took over"),
@@ -194,7 +236,7 @@ fn outcome_text(view: &View<'_>, record: &RequestRecord, outcome: &Outcome) -> S
         Outcome::Seen { value, applied, proof } => {
             let value = match value {
                 _ if is_of_processes && reads_all_keys(&record.what) => "answered".to_owned(),
-                Some(value) => format!("value {}", clipped_for_line(value)),
+                Some(value) => format!("value {}", display(value)),
                 None => "no such key".to_owned(),
             };
             let confirmation = match proof {

@@ -102,10 +102,6 @@ impl<'a> Judge<'a> {
                 self.coverage.judged(FOLD);
             }
             let rest = &row[start + digits.len()..];
-            // The highlight of a compared term can cover the mark.
-            if rest[0] == '«' {
-                continue;
-            }
             let has_mark = rest[0] == '✓';
             demand!(has_mark == (s.up && index <= s.commit), "the mark of s{} #{index}", s.id);
             let position = LogPosition { index: Index(index), term: Term(term) };

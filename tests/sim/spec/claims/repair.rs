@@ -119,8 +119,14 @@ impl<'a> Judge<'a> {
     fn marked(&self, server: u64, sign: char) -> Vec<u64> {
         let row = self.row(server);
         let is_snapshot = |column: usize| sign == '▏' && matches!(row[column + 1], 's' | '~');
-        let is_cell = |column: &usize| row[*column] == sign && !is_snapshot(*column);
         let start = |column: usize| row[..=column].iter().rposition(|sign| "▏!»".contains(*sign));
+        // The mark of a check ends in `«`, or in the check mark of a committed entry.
+        let is_mark_end = |column: usize| {
+            sign == '«' && row[column] == '✓' && start(column).is_some_and(|it| row[it] == '»')
+        };
+        let is_cell = |column: &usize| {
+            (row[*column] == sign && !is_snapshot(*column)) || is_mark_end(*column)
+        };
         // A mark beyond the end of a log has no neighbours to count along, so its index is read from a longer log.
         let row_to_count = |edge: usize| {
             let has_entry = |row: &&[char]| {
@@ -236,7 +242,7 @@ impl<'a> Judge<'a> {
             (if row.contains(", not ") { REJECTED } else { ACCEPTED }, format!("s{server}'s #")),
         ];
         // In other rows, such a word is a value in the store.
-        if row.contains('«') && self.truth.server(NodeId(server)).role != Role::Leader {
+        if row.contains(['»', '«']) && self.truth.server(NodeId(server)).role != Role::Leader {
             let words = [(REJECTED, " no "), (ACCEPTED, " ok ")];
             starts.extend(words.map(|(kind, word)| (kind, word.to_owned())));
         }

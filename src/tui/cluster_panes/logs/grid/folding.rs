@@ -7,7 +7,7 @@
 //!    ones leave on the left.
 //!
 //! Which folds precede an index does not depend on what follows it. So a new entry, however short, can never make room for
-//! an older one.
+//! an older one. Only a commit can, when the folds on both sides of a commitIndex merge.
 
 use super::{Form, Grid, GridBuilder, Outline, Widths, indexes};
 use crate::raft::ids::Index;

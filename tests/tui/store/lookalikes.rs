@@ -1,0 +1,227 @@
+//! Keys and values that differ only in one place must look different in every pane. The random frames also check the
+//! marks of committed entries.
+
+use super::band::band;
+use super::positions::{abridges, cells, check_frames, has_checksum, pick};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{after, pipelined_after};
+use crate::tui::logs::drawn::{DrawnCell, check_commit_marks, drawn_cells};
+use granary::cluster::ClusterView;
+use granary::command::Command;
+use granary::ids::Index;
+use granary::log::wire::decode_command;
+use granary::rng::{Purpose, SeededRng};
+use granary::tui::panes::Pane;
+use granary::tui::pen::wipe;
+use std::collections::{BTreeMap, BTreeSet};
+
+const STEMS: [&str; 8] = [
+    "user:1001:email",
+    "shipping_address_city",
+    "Frankfurt_am_Main_Germany",
+    "東京都千代田区丸の内一丁目九番",
+    "https://example.org/docs/2024/chapter/one/section/two/paragraph/three/index.html",
+    "zzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzz",
+    "18446744073709551615",
+    "temperature",
+];
+const SIZES: [(u16, u16); 7] =
+    [(60, 20), (80, 24), (80, 24), (100, 40), (120, 30), (143, 36), (200, 50)];
+/// The keys that open a view, and those that close it.
+const VIEWS: [(&str, &str); 6] =
+    [("", ""), ("", ""), ("V", "V"), ("K", "K"), ("Right Left Left", "Esc"), ("z", "z")];
+
+/// A text, and others that differ from it only at its start, in its middle, at its end, or in length.
+fn family(stem: &str) -> Vec<String> {
+    let characters: Vec<_> = stem.chars().collect();
+    let last = characters.len() - 1;
+    let changed_at = |position: usize| {
+        let mut changed = characters.clone();
+        changed[position] = match changed[position] {
+            '0'..='9' => '8',
+            '!'..='~' => 'Q',
+            _ => '犬',
+        };
+        changed.into_iter().collect()
+    };
+    let mut texts = Vec::from([0, last / 2, last * 2 / 3, last].map(changed_at));
+    texts.extend([stem.to_owned(), format!("{stem}{}", characters[last])]);
+    texts
+}
+
+/// Every shortened text on the screen fits only one of the texts that were sent, unless it ends in a checksum. Returns how
+/// many there are.
+#[track_caller]
+fn check_shortened_texts(screen: &str, sent: &BTreeSet<String>) -> usize {
+    assert!(!screen.contains("=… ") && !screen.contains("……"), "\n{screen}");
+    let words = screen.split(|it: char| it.is_whitespace() || "=,│◂▌✓!«»\"".contains(it));
+    // A narrow snapshot has an ellipsis too, right after its edge. A single letter is the end of a line that was cut.
+    let shortened =
+        words.filter(|word| word.contains('…') && word.chars().count() > 2 && !word.contains('▏'));
+    let check = |word: &str| {
+        let meanings: Vec<_> = sent.iter().filter(|text| abridges(word, text)).collect();
+        // The narrowest strip has only a few columns for its one key.
+        let is_in_strip_heading = screen.contains(&format!("│ {word} +"));
+        assert!(
+            meanings.len() < 2 || has_checksum(word) || is_in_strip_heading,
+            "{word} is {meanings:?}\n{screen}"
+        );
+    };
+    shortened.map(check).count()
+}
+
+/// Each key and value in the cells of the logs is the real one, and no other looks the same.
+#[track_caller]
+fn check_commands(cells: &[DrawnCell], cluster: ClusterView<'_>, screen: &str) {
+    let mut meanings = BTreeMap::new();
+    for cell in cells {
+        let Some((shown_key, shown_value)) = cell.command.split_once('=') else { continue };
+        let log = cluster.node(cell.server).expect(screen).log();
+        let entry = log.entry(Index(*cell.indexes.end())).expect(screen);
+        let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
+            panic!("{cell:?}\n{screen}");
+        };
+        for (shown, real) in [(shown_key, key), (shown_value, value)] {
+            assert!(abridges(shown, str::from_utf8(real).unwrap()), "{cell:?}\n{screen}");
+            assert_eq!(*meanings.entry(shown).or_insert(real), real, "{cell:?}\n{screen}");
+        }
+    }
+}
+
+#[test]
+fn random_frames_tell_lookalikes_apart_and_mark_every_committed_entry() {
+    let (mut shortened_count, mut fold_count, mut compared_count) = (0, 0, 0);
+    for seed in 0..short_or_long(18, 180) {
+        let rng = &mut SeededRng::new(seed, Purpose::Faults, 0, 0);
+        let servers = 1 + seed % 9;
+        let start = if rng.percent(50) { after } else { pipelined_after };
+        let mut window = start(servers, "elect s1; settle").without_colors();
+        window.line(&format!("repeat {}: submit n=$i", pick(rng, &[1, 9, 20, 120]))).line("settle");
+        let [keys, values] = [(); 2].map(|()| family(pick(rng, &STEMS)));
+        let mut sent = BTreeSet::new();
+        for _ in 0..40 {
+            let server = rng.range(1..=servers);
+            let line = match rng.range(0..=19) {
+                0 => format!("isolate s{server}"),
+                1 => "cut *->leader".to_owned(),
+                2 | 3 => "heal; restart all; tick 2".to_owned(),
+                4 => format!("elect s{server}; tick 3"),
+                5 => format!("crash s{server}"),
+                6 => format!("snapshot s{server}"),
+                7..=9 => "tick 3".to_owned(),
+                _ => {
+                    let [key, value] =
+                        [&keys, &values].map(|it| &it[pick(rng, &[0, 1, 2, 3, 4, 5])]);
+                    sent.extend([key.clone(), value.clone()]);
+                    format!("submit \"{key}\"=\"{value}\"; tick {}", rng.range(1..=2))
+                }
+            };
+            // The prompt stays open if the statement is impossible now.
+            if window.line(&line).app.ui.prompt.is_some() {
+                window.keys("Esc");
+            }
+            window.size = pick(rng, &SIZES);
+            let (open, close) = pick(rng, &VIEWS);
+            window.keys(open).keep_overview().app.ui.status = None;
+            let (layout, mut frame) = (window.layout(), window.frame());
+            // A sentence that is cut off at the end of its pane may end anywhere.
+            if !window.app.ui.presents {
+                wipe(layout.inner(Pane::Why), &mut frame);
+            }
+            let screen: String =
+                frame.area.rows().map(|row| cells(&frame, row).concat() + "\n").collect();
+            let drawn = drawn_cells(&frame);
+            check_commit_marks(&drawn, window.view(), &screen);
+            check_commands(&drawn, window.view(), &screen);
+            shortened_count += check_shortened_texts(&screen, &sent);
+            fold_count += drawn.iter().filter(|it| it.indexes.clone().count() > 1).count();
+            compared_count += drawn.iter().filter(|it| it.is_compared && it.has_check_mark).count();
+            window.keys(close);
+        }
+    }
+    let counts = [shortened_count, fold_count, compared_count];
+    assert!(shortened_count > 3000 && fold_count > 500 && compared_count > 5, "{counts:?}");
+}
+
+#[test]
+fn lookalikes_stand_at_the_servers_that_hold_them() {
+    for seed in 0..short_or_long(16, 160) {
+        let rng = &mut SeededRng::new(seed, Purpose::Faults, 0, 0);
+        let servers = 2 + seed % 8;
+        let mut window = after(servers, "set election off; elect s1; settle");
+        let [keys, values] = [(); 2].map(|()| family(pick(rng, &STEMS)));
+        for _ in 0..16 {
+            let [key, value] = [&keys, &values].map(|it| &it[pick(rng, &[0, 1, 2, 3, 4, 5])]);
+            let fault = format!("heal; isolate s{}", rng.range(2..=servers));
+            window.line(if servers > 2 && rng.percent(40) { &fault } else { "tick" });
+            window.line(&format!("submit \"{key}\"=\"{value}\"; tick {}", rng.range(2..=5)));
+            check_frames(&mut window, rng);
+        }
+    }
+}
+
+/// Two writes whose values differ only in the middle, each on its own side of a partition.
+fn with_two_sides() -> TestWindow {
+    let write = |server, name| {
+        let padding = "lorem_ipsum_dolor_sit_amet_".repeat(3);
+        format!("submit s{server} text={padding}{name}_{padding}; settle")
+    };
+    let mut window = after(5, "elect s1; settle; split 12|345");
+    window.line(&write(1, "ADA")).line("elect s3; settle").line(&write(3, "BOB"));
+    window
+}
+
+#[test]
+fn two_users_keys_are_told_apart_in_the_band_and_on_the_projector() {
+    for keys in ["", "V"] {
+        let mut window = after(3, "elect s1; settle");
+        for number in [1001, 1002] {
+            window
+                .line(&format!("submit \"user:{number}:email\"=\"somebody.{number}@example.org\""));
+        }
+        let rows = band(window.line("settle").keys(keys)).concat();
+        assert!(rows.contains("1001:email=") && rows.contains("1002:email="), "{rows}");
+    }
+}
+
+#[test]
+fn the_details_and_the_clients_show_where_two_values_differ() {
+    for (width, height) in [(80, 24), (120, 30)] {
+        let mut window = with_two_sides().sized(width, height);
+        let column = window.keys("K").reading_column();
+        let (_, clients) = column.split_once("Clients").expect(&column);
+        assert!(clients.contains("ADA") && clients.contains("BOB"), "{}", window.shown());
+    }
+    let mut window = with_two_sides().sized(80, 60);
+    let details = window.keys("1 Right Left Enter").reading_column().replace(' ', "");
+    assert!(details.contains("ADA"), "{}", window.shown());
+}
+
+#[test]
+fn the_comparison_of_branches_shows_where_two_values_differ() {
+    let mut window = after(3, "elect s1; settle").sized(160, 50);
+    window.line("submit city=Frankfurt_am_Main_Germany; tick 5").keys("u u");
+    window.line("submit city=Frankfurt_am_Main_Hessen; tick 5").keys("B Up c");
+    let column = window.reading_column();
+    assert!(column.contains("Hessen here, city=") && column.contains("Germany there"), "{column}");
+}
+
+#[test]
+fn huge_values_that_differ_in_the_middle_get_different_checksums() {
+    let padding = "x".repeat(1500);
+    let mut window = after(3, "elect s1; settle");
+    for (key, middle) in [('a', 1), ('b', 2), ('c', 1)] {
+        window.line(&format!("submit {key}={padding}{middle}{padding}; settle"));
+    }
+    let rows = band(&mut window)[1..].join(" ");
+    let checksums: Vec<_> = rows.split("…(").skip(1).map(|it| &it[..2]).collect();
+    // The newest keys, `b` and `c`, are in the first row.
+    assert!(matches!(checksums[..], [b, c, a] if a == c && a != b), "{rows}");
+}
+
+#[test]
+fn a_space_at_the_end_of_a_value_is_visible() {
+    let mut window = after(3, "elect s1; settle; submit a=\"x\" b=\"x \"; settle");
+    assert_eq!(band(&mut window)[1], "all 3  a=x  b=\"x \"");
+}

@@ -1,0 +1,45 @@
+//! Store counts only the members that are known to be up.
+
+use super::band::band;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+
+const WRITE: &str = "elect s1; settle; submit x=1; settle";
+
+#[test]
+fn a_removed_server_does_not_differ() {
+    let mut window = after(3, &format!("{WRITE}; remove s1 s3; settle; submit x=2; settle"));
+    assert_eq!(band(&mut window), ["1 key, s3 removed", "s1,2  x=2"]);
+    window.keys("3 K").misses("differ").sees("applied #4 #4 ○#2").sees("x 2 2 1").keys("K");
+    assert_eq!(band(window.line("crash s3")), ["1 key, s3 removed", "s1,2  x=2"]);
+    window.line("restart s3; tick 3").size = (80, 19);
+    window.misses("◂").sees("│○empty");
+}
+
+#[test]
+fn a_server_counts_once_it_has_been_added() {
+    let mut window = after(3, &format!("{WRITE}; add s2 s4; tick 2"));
+    assert_eq!(band(&mut window), ["1 key, s4 not added", "s1-3  x=1"]);
+    assert_eq!(band(window.line("add s1 s4; settle")), ["1 key", "all 4  x=1"]);
+}
+
+#[test]
+fn a_paused_server_counts_but_a_silent_process_does_not() {
+    let mut window = after(3, &format!("{WRITE}; pause s3"));
+    assert_eq!(band(&mut window), ["1 key", "all 3  x=1"]);
+    let as_replay = |window: &mut TestWindow| {
+        window.line("set sync 1000000; hold *->*; clock all 0");
+        window.app.simulation.join_servers("/granary");
+    };
+    as_replay(&mut window);
+    assert_eq!(band(&mut window), ["1 key, s3 silent", "s1,2  x=1"]);
+
+    let mut window = after(3, &format!("{WRITE}; pause s3; submit x=2; settle"));
+    as_replay(&mut window);
+    assert_eq!(band(&mut window), ["1 key, s3 silent", "s1,2  x=2"]);
+    window.keys("K").misses("differ").sees("applied #3 #3 ‖#2");
+
+    let mut window = after(3, &format!("{WRITE}; pause all"));
+    as_replay(&mut window);
+    assert_eq!(band(&mut window), ["all silent", "No member is known to be up."]);
+}
