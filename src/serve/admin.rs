@@ -4,8 +4,7 @@
 //! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask. A
 //! signature does not name its receiver, so another user's listener could relay it. Such a listener gets no request.
 
-use super::advice::LOST_MAJORITY;
-use super::appeal;
+use super::advice::{LOST_MAJORITY, amnesia_message};
 use super::disk::files::cannot;
 use super::disk::last_copy::StoppedServers;
 use super::disk::{cluster_file, folder};
@@ -158,7 +157,7 @@ impl Admin {
             // Only a server that has run gets a vote, and its folder has held its address since then.
             if member.is_voter {
                 let peer = NodeId(reply.list.reported_by);
-                return Err(AdminError::Refused(appeal::explain(
+                return Err(AdminError::Refused(amnesia_message(
                     server,
                     peer,
                     Amnesia::LostFolder,

@@ -1,6 +1,7 @@
 //! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
+use crate::serve::identity::Amnesia;
 use crate::serve::sizes::size_text;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
@@ -47,6 +48,14 @@ pub fn never_ran_message(folder: &Path) -> String {
         "no server has run from {}, so it holds only what was restored. With --from, name the folders that the servers \
          ran from, which may be on other machines",
         folder.display()
+    )
+}
+
+/// The message for a server that `peer` has refused: what is wrong, and how to repair it.
+pub fn amnesia_message(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
+    format!(
+        "{peer} has found that {id} {amnesia}. Put the current folder back; if there is none, or it is already in place, \
+         {REPLACE_SERVER}"
     )
 }
 

@@ -8,7 +8,7 @@
 
 use super::UPKEEP_PERIOD;
 use super::admin::Admin;
-use super::advice::{REPLACE_SERVER, removed_message};
+use super::advice::{REPLACE_SERVER, amnesia_message, removed_message};
 use super::disk::inspection::Inspection;
 use super::disk::known_members::KnownMembers;
 use super::disk::server_file::ServerFile;
@@ -26,14 +26,6 @@ use std::time::{Duration, Instant};
 
 /// How long to wait for a peer, which may be starting at the same moment.
 const TIMEOUT: Duration = Duration::from_millis(1500);
-
-/// The message for a server that `peer` has refused: what is wrong, and how to repair it.
-pub fn explain(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
-    format!(
-        "{peer} has found that {id} {amnesia}. Put the current folder back; if there is none, or it is already in place, \
-         {REPLACE_SERVER}"
-    )
-}
 
 /// If a peer has refused this folder, asks that peer again. Fails if the refusal still stands, and otherwise returns
 /// the reasons why it was lifted.
@@ -74,7 +66,7 @@ pub fn ask_refusing_peers(
                     reasons.push(format!("{peer} accepts it now"));
                 }
                 Ok(CallReply::Refused(CallRefusal::Amnesia(amnesia))) => {
-                    bail!(explain(id, peer, amnesia))
+                    bail!(amnesia_message(id, peer, amnesia))
                 }
                 Ok(CallReply::Refused(CallRefusal::Removed)) => bail!(removed_message(id)),
                 Ok(_) | Err(_) => {}

@@ -10,6 +10,7 @@
 //! Nothing is sent before its cause is recorded. So the records explain every message and reply that was received, even
 //! after `kill -9`.
 
+use super::advice::amnesia_message;
 use super::backup::sender::{BackupCall, BackupSender};
 use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
@@ -32,7 +33,7 @@ use super::redis::clients::{Backend, Clients};
 use super::redis::password::Password;
 use super::replica::{Environment, Replica};
 use super::roll_call::RollCall;
-use super::{Exit, Options, UPKEEP_PERIOD, appeal};
+use super::{Exit, Options, UPKEEP_PERIOD};
 use crate::raft::ids::{NodeId, Term};
 use anyhow::Result;
 use mio::net::TcpListener;
@@ -478,7 +479,7 @@ impl EventLoop {
         let log = Watermark { term: node.hard_state().term.0, index: node.log().last_index().0 };
         let address = self.links.directory.address(peer).map(ToString::to_string);
         self.folder.close_as_refused(amnesia, RefusedBy { server: peer.0, address, log });
-        Exit::Refused(appeal::explain(self.folder.id(), peer, amnesia))
+        Exit::Refused(amnesia_message(self.folder.id(), peer, amnesia))
     }
 
     fn install_snapshot(&mut self, received: ReceivedSnapshot) -> Result<()> {

@@ -77,7 +77,7 @@ impl Founding {
         match self.describe() {
             Some(wait) if is_first => self.notifier.info(format!("{wait}. {}", self.advice())),
             Some(_) => {
-                self.notifier.info(format!("{id} still waits for {}", self.awaited.listed()))
+                self.notifier.info(format!("{id} still waits for {}", self.awaited.listed()));
             }
             None if is_first => {}
             None => self.notifier.info(format!("{id} has met all founders")),

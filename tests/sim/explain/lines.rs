@@ -142,7 +142,7 @@ fn losses_of_real_servers_are_not_attributed_to_the_user() {
     for (fact, since) in [
         (lost(Loss::Rule), "that link has no connection"),
         (lost(Loss::Dropped), "it never arrived"),
-        (Fact::Resumed, "it records its inputs again"),
+        (Fact::Resumed, "it records its inputs"),
     ] {
         assert_eq!(because(&on_s3(fact)), Some(since));
     }
