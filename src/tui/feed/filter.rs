@@ -58,7 +58,7 @@ pub(crate) fn mentions(event: &ClusterEvent, text: &str, simulation: &Simulation
     // The sentence clips a request, and may leave out its number.
     if let Fact::Asked { request, .. } | Fact::Answered { request, .. } = event.fact
         && let Some(content) = simulation.request(request)
-        && has_text(&format!("{} {request}", request_as_noun(content, in_full)))
+        && has_text(&format!("{} {request}", request_as_noun(content, &in_full)))
     {
         return true;
     }

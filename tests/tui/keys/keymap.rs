@@ -293,8 +293,8 @@ fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     let beneath = open.view().beneath();
     let all = help("", &beneath);
     let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
-    // The public legend has a fixed length, and lacks the last fifteen signs.
-    let sign_count = LEGEND.len() + 15;
+    // The public legend has a fixed length, and lacks the last sixteen signs.
+    let sign_count = LEGEND.len() + 16;
     assert_eq!(all.len(), listed + KeyGroup::ALL.len() + sign_count + 1);
     let found = help("CRASH S1", &beneath);
     let [heading, kill] = &found[..] else {

@@ -139,7 +139,5 @@ fn if_no_form_of_a_sentence_fits_it_says_who_leads() {
 fn deleted_writes_that_begin_alike_have_different_names() {
     let line = "elect s1; settle; isolate s1; submit s1 customer:account:1001=a; \
         submit s1 customer:account:1002=a; elect s2; settle; heal; tick 6";
-    after(3, line)
-        .sized(200, 50)
-        .sees("deletes customer:account:1001=a and customer:account:1002=a");
+    after(3, line).sized(200, 50).sees("..mer:account:1001=a and ..mer:account:1002=a (#2-3");
 }

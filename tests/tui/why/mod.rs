@@ -5,6 +5,7 @@ mod clocks;
 mod counts;
 mod emphasis;
 mod false_sentences;
+mod lookalikes;
 mod order;
 mod pane;
 mod predictions;

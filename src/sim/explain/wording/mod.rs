@@ -21,7 +21,8 @@ use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDen
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
-use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason, answered};
+use crate::sim::cluster::event::clauses::{answered_with, asked_to_with};
+use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
 pub(crate) use circumstances::{Circumstances, Events, OnCopy, are_in_same_step, is_circumstance};
 use circumstances::{earlier_in_step, had_voted_for};
 use disk_write::DiskWrite;
@@ -154,12 +155,16 @@ fn main_clause(
         return sentence(clause, "");
     }
     let is_truncation = |fact: &Fact| matches!(fact, Fact::Node(Event::Truncated { .. }));
+    let display = |bytes: &[u8]| names::distinct_in_sentence(run, bytes);
     let clause = match event.fact {
         // There is no brief form, because `answers x=5` would seem to give the answer.
         Fact::Answered { request, ref outcome } => {
-            Some(answered(&names::request_name(run, request), outcome).what)
+            Some(answered_with(&names::request_name(run, request), outcome, &display).what)
         }
-        Fact::Asked { request, .. } => run.request(request).map(|_| declared.brief.clone()),
+        Fact::Asked { request, .. } => run.request(request).map(|request| {
+            let asks = if event.node.is_some() { "is asked" } else { "a client asks" };
+            format!("{asks} to {}", asked_to_with(request, &display))
+        }),
         Fact::Delayed { due, .. } => {
             run.message_name(event).map(|name| format!("{name} is delayed until tick {due}"))
         }

@@ -7,15 +7,19 @@ use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, Members, Payload, RaftLog};
 use crate::raft::node::{ChangeKind, MemberChange};
-use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with};
+use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with, short};
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::{Setup, event};
-use std::collections::BTreeMap;
+use crate::sim::cluster::client_texts::{ClientTexts, Keep, Ruler, in_log, in_request};
+use crate::sim::cluster::event::RequestId;
+use crate::sim::cluster::event::clauses::request_with;
+use crate::sim::cluster::{ClusterView, NodeView};
 
 /// The most entries that are searched for commands to name.
 const ENTRIES_SEARCHED_MAX: usize = 64;
-/// The most characters of a key or a value in a short name.
+/// A clipped key or value differs from those in this many of the latest requests.
+const REQUESTS_COMPARED: usize = 64;
+/// The most characters of a key or a value in a command's short form.
 const BRIEF_CHARS_MAX: usize = 16;
 
 /// How a sentence refers to entries.
@@ -57,6 +61,51 @@ pub(crate) fn clipped_for_line(bytes: &[u8]) -> String {
     value(bytes, TEXT_CHARS_MAX)
 }
 
+/// Like [`value`], but keeps what tells the text from those in the latest requests, and at the ends of `logs`.
+fn distinct(run: &dyn Circumstances, logs: &[&RaftLog], bytes: &[u8], chars_max: usize) -> String {
+    if escaped_prefix(bytes, chars_max).1.is_none() {
+        return value(bytes, chars_max);
+    }
+    let last = run.cluster().map_or(0, |cluster| cluster.last_request().0);
+    let ids = (1..=last).rev().take(REQUESTS_COMPARED).map(RequestId);
+    let requested = ids.filter_map(|id| run.request(id)).flat_map(in_request);
+    let logged = logs.iter().flat_map(|log| in_log(log, log.last_index()));
+    let ruler = Ruler {
+        ellipsis: "..".to_owned(),
+        width: |text| text.chars().count(),
+        head: |text, count| {
+            let end = escaped_prefix(text.as_bytes(), count).1;
+            end.map_or(text, |end| cut_outside_numbers(text, end))
+        },
+        tail: |text, count| {
+            let start = text.char_indices().rev().take(count).last();
+            start.map_or("", |(start, _)| &text[start..])
+        },
+    };
+    let width = chars_max + ruler.ellipsis.len();
+    ClientTexts::new(requested.chain(logged)).shorten(bytes, width, Keep::Start, &ruler)
+}
+
+/// Like [`short`], but keeps what tells the text from those in the latest requests.
+pub(super) fn distinct_in_sentence(run: &dyn Circumstances, bytes: &[u8]) -> String {
+    if escaped_prefix(bytes, TEXT_CHARS_MAX).1.is_none() {
+        return short(bytes);
+    }
+    format!("\"{}\" ({} bytes)", distinct(run, &[], bytes, TEXT_CHARS_MAX), bytes.len())
+}
+
+/// Like [`payload_in_brief`], but different commands look different. `deleted` has entries that are gone from the logs.
+pub(crate) fn distinct_in_brief(
+    run: &dyn Circumstances,
+    deleted: Option<&RaftLog>,
+    payload: Payload<'_>,
+) -> String {
+    let Ok(command) = decode_command(payload.as_bytes()) else { return payload_in_brief(payload) };
+    let nodes = run.cluster().into_iter().flat_map(ClusterView::nodes);
+    let logs: Vec<_> = nodes.map(NodeView::log).chain(deleted).collect();
+    command.in_brief(|bytes| distinct(run, &logs, bytes, BRIEF_CHARS_MAX))
+}
+
 /// Quotes a command that has a space, such as `del x`, so that it can serve as a noun in a sentence.
 pub(crate) fn as_noun(command: String) -> String {
     if command.contains(' ') { format!("\"{command}\"") } else { command }
@@ -82,31 +131,17 @@ fn describe_payload(
 
 /// An entry's payload in short form: `x=7`, `del x`, `no-op`.
 pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
-    clipped_payload(payload, BRIEF_CHARS_MAX)
-}
-
-fn clipped_payload(payload: Payload<'_>, chars_max: usize) -> String {
-    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, chars_max)))
+    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
         .unwrap_or_else(|_| "?".to_owned())
 }
 
-/// Whether the different keys and values of these entries still look different if they are clipped to `chars_max`.
-fn stay_distinct(entries: &[Entry<'_>], chars_max: usize) -> bool {
-    let commands = entries.iter().filter_map(|it| decode_command(it.payload.as_bytes()).ok());
-    let mut texts = commands.flat_map(|command| match command {
-        Command::Set { key, value } => [key, value],
-        _ => [command.key(); 2],
-    });
-    let mut originals = BTreeMap::new();
-    texts.all(|text| *originals.entry(clipped(text, chars_max)).or_insert(text) == text)
-}
-
 /// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
-pub(crate) fn request_name(run: &dyn Circumstances, id: event::RequestId) -> String {
-    run.request(id).map_or(id.to_string(), |request| request_as_noun(request, clipped_for_line))
+pub(crate) fn request_name(run: &dyn Circumstances, id: RequestId) -> String {
+    let display = |bytes: &[u8]| distinct(run, &[], bytes, TEXT_CHARS_MAX);
+    run.request(id).map_or(id.to_string(), |request| request_as_noun(request, &display))
 }
 
-pub(crate) fn request_as_noun(request: &Request, display: fn(&[u8]) -> String) -> String {
+pub(crate) fn request_as_noun(request: &Request, display: &dyn Fn(&[u8]) -> String) -> String {
     match request {
         Request::Set { key, value } => format!("{}={}", display(key), display(value)),
         Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
@@ -120,7 +155,7 @@ pub(crate) fn request_as_noun(request: &Request, display: fn(&[u8]) -> String) -
             ChangeKind::Promote => format!("the request to promote {node}"),
             ChangeKind::Remove => format!("the request to remove {node}"),
         },
-        Request::Together(_) => event::request(request, display),
+        Request::Together(_) => request_with(request, display),
     }
 }
 
@@ -129,14 +164,14 @@ pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> S
     format!("{from}'s {} to {to}", kind.name())
 }
 
-/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any,
-/// or if different ones would look alike.
+/// Names up to `names_max` of a log's entries from `first` on, and counts the rest. Returns `None` if no client wrote any.
 pub(crate) fn name_commands(
-    setup: &Setup,
+    run: &dyn Circumstances,
     log: &RaftLog,
     first: Index,
     names_max: usize,
 ) -> Option<String> {
+    let setup = run.cluster()?.setup();
     let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
     let mut named: Vec<_> =
         searched.filter(|entry| !setup.has_placeholder_command(*entry)).collect();
@@ -147,11 +182,9 @@ pub(crate) fn name_commands(
         named.retain(|entry| entry.payload != Payload::Noop);
         named.truncate(names_max);
     }
-    let chars_max =
-        [BRIEF_CHARS_MAX, TEXT_CHARS_MAX].into_iter().find(|it| stay_distinct(&named, *it))?;
     let name = |entry: &Entry<'_>| match entry.payload {
         Payload::Noop => "a no-op".to_owned(),
-        payload @ Payload::Command(_) => as_noun(clipped_payload(payload, chars_max)),
+        payload @ Payload::Command(_) => as_noun(distinct_in_brief(run, Some(log), payload)),
     };
     let mut names: Vec<_> = named.iter().map(name).collect();
     let unnamed_count = log.last_index().above(first.prev()) - names.len() as u64;

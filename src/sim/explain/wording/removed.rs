@@ -73,12 +73,7 @@ impl<'a> Deletion<'a> {
 
     /// Names up to `names_max` of the entries: `x=1, y=2 and 5 more`. Returns `None` if no client wrote any of them.
     pub(crate) fn commands(&self, names_max: usize) -> Option<String> {
-        name_commands(
-            self.run.cluster()?.setup(),
-            &self.removal.entries,
-            self.first.index,
-            names_max,
-        )
+        name_commands(self.run, &self.removal.entries, self.first.index, names_max)
     }
 
     /// `x=1 and y=2 (#2-3)`, or just the indexes.
@@ -159,7 +154,7 @@ impl<'a> Deletion<'a> {
 /// Describes the entries of a log from `first` on, briefly enough for a sentence: `x=1 and y=2 (#2-3)`, or just the indexes.
 pub(crate) fn describe_suffix(run: &dyn Circumstances, log: &RaftLog, first: Index) -> String {
     let range = entries(first, log.last_index());
-    let commands = |max| name_commands(run.cluster()?.setup(), log, first, max);
+    let commands = |max| name_commands(run, log, first, max);
     let mut names =
         (1..=BRIEF_NAMES_MAX).rev().map(|max| name_entries(commands(max), &range, None));
     names.find(|name| name.chars().count() <= BRIEF_CHARS_MAX).unwrap_or(range)

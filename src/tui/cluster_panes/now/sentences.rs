@@ -10,12 +10,10 @@ use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
-use crate::sim::explain::wording::names::Naming;
+use crate::sim::explain::wording::names::{Naming, distinct_in_brief};
 use crate::sim::explain::wording::removed::describe_suffix;
 use crate::tui::view_model::View;
-use crate::tui::view_model::words::{
-    as_noun, count, entries, payload_in_brief, sentence, vote_nouns,
-};
+use crate::tui::view_model::words::{as_noun, count, entries, sentence, vote_nouns};
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
@@ -93,14 +91,14 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming)
             "It steps down as soon as it hears of that term.",
         ),
         Situation::Write { reached, entry } => {
-            let write = entry.map_or("each write".to_owned(), |it| name_write(it, naming));
+            let write = entry.map_or("each write".to_owned(), |it| name_write(view, it, naming));
             vec![
                 format!("{} copies {write} to the others.", reached.server()),
                 commit_rule(reached),
             ]
         }
         Situation::Copied { reached, entry, holders } => {
-            describe_copied(reached, &name_write(entry, naming), holders)
+            describe_copied(reached, &name_write(view, entry, naming), holders)
         }
         Situation::MinorityLeader { reached, successor, .. } => {
             describe_minority_leader(view, reached, successor)
@@ -123,9 +121,9 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming)
     }
 }
 
-fn name_write(entry: Entry<'_>, naming: Naming) -> String {
+fn name_write(view: &View<'_>, entry: Entry<'_>, naming: Naming) -> String {
     match naming {
-        Naming::Commands => as_noun(payload_in_brief(entry.payload)),
+        Naming::Commands => as_noun(distinct_in_brief(view.simulation, None, entry.payload)),
         Naming::Indexes => format!("#{}", entry.index),
     }
 }
@@ -216,9 +214,9 @@ fn describe_commit(
     let name = match entry.payload {
         Payload::Noop => "its no-op".to_owned(),
         _ if view.cluster.setup().has_placeholder_command(entry) => {
-            name_write(entry, Naming::Indexes)
+            name_write(view, entry, Naming::Indexes)
         }
-        Payload::Command(_) => name_write(entry, naming),
+        Payload::Command(_) => name_write(view, entry, naming),
     };
     let followers = if is_known_to_some {
         "Not all followers know yet."

@@ -7,7 +7,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number, and `→` for any arrow.
 #[rustfmt::skip]
-pub(super) const SIGNS: [(&str, &str, &[&str]); 41] = [
+pub(super) const SIGNS: [(&str, &str, &[&str]); 42] = [
     ("★ ☆", "a leader; one that is stale, in a minority, or hears no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
@@ -21,7 +21,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 41] = [
     ("· ◂ ≠ =", "a key is not set (·); a store lags or differs (◂ ≠), or agrees (=)", &["│◂", "≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
     ("next ▸7", "the leader's nextIndex for a follower; a repair is trying nextIndex 7", &["▸#9", "next match"]),
-    ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«"]),
+    ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«", "»"]),
     ("▮▮▯··", "a candidate has two votes and needs one more", &["▮", "▯"]),
     ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat", "·→", "→·"]),
@@ -48,7 +48,8 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 41] = [
     ("c1:2", "after a command: it is from client 1, with serial number 2", &["c9:9"]),
     ("s1,3-5", "in Store: these servers agree, so they share a column or row", &["s9,9", "s9-9"]),
     ("+2 keys", "further keys, which do not fit or are dummy keys", &["+9 key"]),
-    ("grey", "a command on a server that is down, or a timer that is stopped", &[]),
+    ("(qx)", "after a shortened key or value: a checksum", &["…(", "..("]),
+    ("grey", "an outdated value, a command on a server that is down, a stopped timer", &[]),
 ];
 
 /// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear
