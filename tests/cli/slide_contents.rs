@@ -240,6 +240,20 @@ fn the_text_has_the_stores_and_the_faults_of_the_network() {
 }
 
 #[test]
+fn the_text_tells_long_values_apart() {
+    let start = "z".repeat(70);
+    let slides = slides_of(&format!(
+        "cluster 3; elect s1; settle; submit set x {start}a; tick 9; isolate s3; submit set x {start}b; tick 5; note \"Here\""
+    ));
+    let facts = &with_text(&slides, "Here").facts;
+    assert!(
+        facts[0].starts_with("Store of s1 and s2: x=") && facts[0].ends_with("zb"),
+        "{facts:?}"
+    );
+    assert!(facts[1].starts_with("Store of s3: x=") && facts[1].ends_with("za"), "{facts:?}");
+}
+
+#[test]
 fn the_text_says_which_choices_were_wrong_once_the_answer_is_shown() {
     let play =
         "ask \"Who?\" | \"Ann\" \"Never.\" | *\"Bob\" | \"Cy\" \"Hardly.\"\nanswer \"Surely.\"";

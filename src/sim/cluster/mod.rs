@@ -8,7 +8,6 @@
 pub mod action;
 #[doc(hidden)]
 pub mod bounds;
-pub(crate) mod client_texts;
 #[allow(clippy::module_inception, reason = "the file is named by what it holds")]
 #[doc(hidden)]
 pub mod cluster;

@@ -5,6 +5,7 @@
 //! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
 
 mod circumstances;
+pub(crate) mod client_texts;
 pub(crate) mod conclusions;
 pub(crate) mod disk_write;
 pub(crate) mod names;

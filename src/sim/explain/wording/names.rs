@@ -10,10 +10,10 @@ use crate::raft::node::{ChangeKind, MemberChange};
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with, short};
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::client_texts::{ClientTexts, Keep, Ruler, in_log, in_request};
 use crate::sim::cluster::event::RequestId;
 use crate::sim::cluster::event::clauses::request_with;
 use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::explain::wording::client_texts::{ClientTexts, Keep, Ruler, in_log, in_request};
 
 /// The most entries that are searched for commands to name.
 const ENTRIES_SEARCHED_MAX: usize = 64;

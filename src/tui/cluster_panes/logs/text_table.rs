@@ -7,7 +7,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::joined;
 use crate::tui::cluster_panes::role;
 use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::{View, shorten, words};
 
 /// The most entries of one log that are listed.
 const ENTRIES_MAX: u64 = 30;
@@ -57,14 +57,12 @@ fn store_lines(view: &View<'_>) -> Vec<String> {
     let rest = if keys.len() > KEYS_MAX { "; other keys are not listed" } else { "" };
     keys.truncate(KEYS_MAX);
     keys.sort_unstable();
-    let text = |bytes| words::clipped(bytes, usize::from(COMMAND_WIDTH));
+    let text = |bytes| shorten::text(view, bytes, COMMAND_WIDTH);
     let contents = |node: NodeView<'_>| {
         let pairs = keys.iter().map(|key| match node.store().get(key) {
-            Some(entry) => format!(
-                "{}={}",
-                text(key),
-                words::clipped(&entry.value, usize::from(COMMAND_WIDTH))
-            ),
+            Some(entry) => {
+                format!("{}={}", text(key), shorten::text(view, &entry.value, COMMAND_WIDTH))
+            }
             None => format!("no {}", text(key)),
         });
         (pairs.collect::<Vec<_>>().join(", "), node.id())

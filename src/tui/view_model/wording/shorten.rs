@@ -6,10 +6,10 @@ use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::client_texts::{
+use crate::sim::explain::conflict::first_conflict_between;
+use crate::sim::explain::wording::client_texts::{
     ClientTexts, Keep, NEIGHBOURS, Ruler, escaped, in_log, in_request,
 };
-use crate::sim::explain::conflict::first_conflict_between;
 use crate::sim::explain::wording::names::cut_outside_numbers;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{cells, columns, fitting_len};
@@ -19,7 +19,7 @@ use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
-pub(crate) use crate::sim::cluster::client_texts::DISTINCT_WIDTH_MIN;
+pub(crate) use crate::sim::explain::wording::client_texts::DISTINCT_WIDTH_MIN;
 
 /// The least width in which both a key and its value can be told from others.
 pub(crate) const PAIR_WIDTH_MIN: u16 = 2 * DISTINCT_WIDTH_MIN + 1;

@@ -3,12 +3,12 @@
 //! An excerpt is used only if it fits no other known text. So two texts never look alike, even if different panes shorten
 //! them to different widths.
 
-use super::action::Request;
 use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::log::RaftLog;
 use crate::raft::log::wire::decode_command;
 use crate::raft::text::{escaped_prefix, in_quotes, visible_bytes};
+use crate::sim::cluster::action::Request;
 use std::collections::BTreeSet;
 use std::ops::Bound::{Excluded, Unbounded};
 use std::ops::Range;
