@@ -158,7 +158,7 @@ pub enum CliCommand {
     Restore(RestoreArgs),
     /// Record a new run: delete a cluster's records, but not its store
     ///
-    /// It refuses if a stopped server's log or snapshot is damaged, because the records may then be the last copy.
+    /// It refuses if a server's log or snapshot is damaged, because the records may then be the last copy.
     NewRun(DataArgs),
     /// Show what a write-ahead log file holds, and verify it
     ///

@@ -28,6 +28,7 @@ use thiserror::Error;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+const NEW_RUN_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
@@ -119,7 +120,8 @@ impl Admin {
     }
 
     /// Deletes the servers' input records, so that a new recording (a *run*) begins. Returns `false` if no server is
-    /// running. Refuses if a stopped server's log or snapshot is damaged, because the records may then be the last copy.
+    /// running. Refuses if the log or snapshot of a stopped server, or of the one that is told, is damaged, because the
+    /// records may then be the last copy.
     ///
     /// One running server is told to restart within its process, and the others do the same when they next connect to
     /// it. The records of stopped servers in this folder are deleted directly.
@@ -127,10 +129,12 @@ impl Admin {
         let stopped = StoppedServers::lock(&self.data_dir, &self.cluster).map_err(to_refusal)?;
         let mut has_begun = false;
         for address in self.contacts.clone() {
-            if self.ask(&address, AdminRequest::NewRun).is_ok() {
-                has_begun = true;
-                break;
+            let Ok(reply) = self.ask(&address, AdminRequest::NewRun) else { continue };
+            if let AdminStatus::Refused(reason) = reply.status {
+                return Err(AdminError::Refused(reason));
             }
+            has_begun = true;
+            break;
         }
         if !has_begun && !stopped.are_all_stopped {
             return Err(self.no_answer_error());
@@ -353,6 +357,10 @@ impl Admin {
             }
             not_sent(error)
         })?;
+        if request == AdminRequest::NewRun {
+            // The server first reads its whole log and snapshot.
+            socket::set_timeout(&stream, NEW_RUN_TIMEOUT).map_err(not_sent)?;
+        }
         // The listener's socket has an owner only now that the connection is accepted.
         self.check_listener(&stream, address).map_err(not_sent)?;
         let reply =
@@ -389,8 +397,8 @@ impl Admin {
             None => "an unknown user".to_owned(),
         };
         self.distrust = Some(format!(
-            "the program at {address} belongs to {user}, but {} belongs to user {}. It could misuse a request, so it \
-             got none. If it is one of your servers, run it as the owner of that file",
+            "the program at {address} belongs to {user}, but {} belongs to user {}. No request was sent, because that \
+             program could relay it. If it is one of your servers, run it as the owner of that file",
             self.data_dir.join("cluster").display(),
             self.owner
         ));

@@ -55,7 +55,7 @@ pub fn never_ran_message(folder: &Path) -> String {
 pub fn amnesia_message(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
     format!(
         "{peer} has found that {id} {amnesia}. Put the current folder back; if there is none, or it is already in place, \
-         {REPLACE_SERVER}"
+         {REPLACE_SERVER}. If the cluster has never taken a write, start over with a new --data instead"
     )
 }
 

@@ -16,6 +16,7 @@ use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
 use super::disk::capacity::DiskCapacity;
 use super::disk::folder::Folder;
+use super::disk::last_copy;
 use super::disk::log_file::{StagedSnapshot, SyncOutcome};
 use super::disk::server_file::RefusedBy;
 use super::disk_warnings::DiskWarnings;
@@ -64,6 +65,7 @@ pub struct EventLoop {
     listener: Listener,
     links: Links,
     clients: Clients,
+    password: Password,
     roll_call: RollCall,
     backup_sender: BackupSender,
     /// Set once a leader has been told to stop.
@@ -155,7 +157,7 @@ impl EventLoop {
             Compactor::new(options.log_bytes, capacity, mailbox.wrapping(Mail::Compactor));
         Ok(Self {
             compactor,
-            clients: Clients::new(descriptors.clients, options.store_bytes, password),
+            clients: Clients::new(descriptors.clients, options.store_bytes),
             roll_call: RollCall::new(2 * links.timeout()),
             backup_sender: BackupSender::default(),
             handover: None,
@@ -164,6 +166,7 @@ impl EventLoop {
             reported_leader: None,
             warnings: DiskWarnings::new(env.notifier.clone()),
             poll,
+            password,
             mailbox,
             mail,
             env,
@@ -238,6 +241,7 @@ impl EventLoop {
             replica: &mut self.replica,
             links: &self.links,
             compactor: &mut self.compactor,
+            password: &self.password,
         });
         self.compactor.advance(&mut self.replica, self.links.reachable());
         let is_removed = self.links.directory.removed.contains(self.folder.id());
@@ -462,13 +466,20 @@ impl EventLoop {
             links: &self.links,
             roll_call: &mut self.roll_call,
         };
-        let reply = membership.answer(request);
+        let mut reply = membership.answer(request);
         if *request == AdminRequest::Backup && reply.status == AdminStatus::Begun {
             self.backup_sender.on_call(BackupCall { stream, caller, reply }, &mut self.replica);
             return Ok(None);
         }
+        if *request == AdminRequest::NewRun
+            && let Err(error) =
+                last_copy::check_running(&self.folder.path, self.folder.id(), &self.env.cluster)
+        {
+            reply.status = AdminStatus::Refused(format!("{error:#}"));
+        }
+        let begins_run = *request == AdminRequest::NewRun && reply.status == AdminStatus::Done;
         let _ = caller.answer(&mut stream, &CallReply::Admin(reply));
-        if *request == AdminRequest::NewRun {
+        if begins_run {
             return Ok(Some(LifeEnd::NewRun(self.folder.run().saturating_add(1))));
         }
         Ok(None)

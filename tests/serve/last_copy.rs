@@ -4,6 +4,7 @@ use super::salvage::{damage_value, stopped_with_snapshot};
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_until;
 use std::fs;
 use std::path::Path;
 
@@ -127,4 +128,30 @@ fn moved_changes_nothing_if_the_copy_cannot_be_made() {
     assert_eq!(cluster.wait_for_exit(1), Some(2));
     assert!(cluster.output(1).contains("without keeping a copy"), "{}", cluster.output(1));
     before.assert_unchanged(&cluster.data_dir());
+}
+
+#[test]
+fn a_running_server_whose_log_was_damaged_refuses_a_new_run() {
+    let mut cluster = Cluster::start(1);
+    cluster.fill(10, 10);
+    edit(&cluster.folder(1).join("log"), Vec::clear);
+    let (code, said) = cluster.admin("new-run");
+    assert!(code == 2 && said.contains("run `granary-tui backup` now"), "{said}");
+    assert!(cluster.run_in_parent_dir("backup store.backup").1.contains("has 10 keys"));
+    cluster.kill(1);
+    assert_leads_to_all_keys(&cluster, &cluster.admin("new-run").1);
+}
+
+#[test]
+fn writes_and_snapshots_in_progress_are_not_taken_for_damage() {
+    let cluster = Cluster::stopped(3).start_with("--max-log 16K");
+    std::thread::scope(|scope| {
+        let writer = scope.spawn(|| cluster.fill(3000, 50));
+        wait_until("the writes to end", || {
+            let (code, said) = cluster.admin("new-run");
+            assert_ne!(code, 2, "{said}");
+            cluster.set("between", "runs");
+            writer.is_finished()
+        });
+    });
 }

@@ -79,8 +79,8 @@ impl Folder {
         if let Some(loss) = accepted_loss {
             let copy = last_copy::keep_copy(&path, id)?;
             notifier.warn(format!(
-                "{loss}. With --moved, {id} starts anyway, but acknowledged writes may be lost. The folder as it was is \
-                 kept in {}, and `{}` looks for them there",
+                "{loss}. With --moved, {id} starts anyway, but acknowledged writes may be lost. A copy of the folder is \
+                 in {}. To recover the writes, run `{}`",
                 copy.display(),
                 last_copy::backup_command(&copy)
             ));

@@ -13,6 +13,9 @@ use anyhow::{Context, Result, bail};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
+const KEPT_RECORDS: &str =
+    "The records may be the last copy of acknowledged writes, so nothing was deleted";
+
 /// The locked folders of a cluster's stopped servers. These servers cannot start until the value is dropped.
 #[derive(Debug)]
 pub struct StoppedServers {
@@ -35,11 +38,10 @@ impl StoppedServers {
             }
             if let Some(damage) = find_data_damage(&folder, id, cluster)? {
                 bail!(
-                    "{damage}. The records may be the last copy of acknowledged writes, so nothing was deleted. To \
-                     recover the writes, stop all servers, and run `{}`: {SEE_BACKUP}. If you do not need {id}'s folder, \
-                     move it out of {}, and try again",
-                    backup_command(data_dir),
-                    data_dir.display()
+                    "{damage}. {KEPT_RECORDS}. If {id} has been removed, or you do not need its folder, move that folder out \
+                     of {}, and try again. To recover the writes, stop all servers, and run `{}`: {SEE_BACKUP}",
+                    data_dir.display(),
+                    backup_command(data_dir)
                 );
             }
             folders.push((folder, lock));
@@ -50,6 +52,15 @@ impl StoppedServers {
     pub fn delete_records(self) -> Result<()> {
         self.folders.iter().try_for_each(|(folder, _lock)| space::delete(folder))
     }
+}
+
+/// Fails if a running server's log or snapshot has been damaged behind its back. Only that server may call this, between
+/// two writes.
+pub fn check_running(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> Result<()> {
+    let Some(damage) = find_data_damage(folder, id, cluster)? else { return Ok(()) };
+    bail!(
+        "{damage}. {KEPT_RECORDS}. {id} could not restart, so run `granary-tui backup` now: {SEE_BACKUP}"
+    )
 }
 
 /// The command that backs up all servers' folders in `data_dir`, and looks for more writes in their records.

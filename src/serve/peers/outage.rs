@@ -38,7 +38,7 @@ pub fn cause(answer: &Result<(TcpStream, CallReply)>) -> Option<String> {
         Some(ErrorKind::ConnectionRefused) => "nothing is listening there".to_owned(),
         Some(ErrorKind::TimedOut | ErrorKind::WouldBlock) => "the connection timed out".to_owned(),
         Some(ErrorKind::Unsupported | ErrorKind::UnexpectedEof | ErrorKind::InvalidData) => {
-            "the program at that address does not answer like a Granary server, or is version 0.1.0"
+            "the program at that address does not answer like a Granary server, or uses handshake 1 or 2"
                 .to_owned()
         }
         _ => format!("{error:#}"),

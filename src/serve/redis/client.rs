@@ -200,7 +200,7 @@ impl Client {
                 let input = std::mem::take(&mut self.input);
                 let request =
                     commands::parse_command(&resp::arguments(&input[self.consumed..][..length]));
-                let request = self.authorize(request, &load.password);
+                let request = self.authorize(request, backend.password);
                 let is_quit = matches!(request, RedisCommand::Quit);
                 let result = self.begin_or_time_out(request, load, backend);
                 self.input = input;

@@ -46,6 +46,7 @@ pub struct Backend<'a> {
     pub replica: &'a mut Replica,
     pub links: &'a Links,
     pub compactor: &'a mut Compactor,
+    pub password: &'a Password,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -81,11 +82,10 @@ struct PendingCommand {
     deadline: Option<Instant>,
 }
 
-/// What all clients share: the limits, the password, the commands in flight, and the memory in use.
+/// What all clients share: the limits, the commands in flight, and the memory in use.
 #[derive(Debug, Default)]
 pub struct SharedLoad {
     pub capacity: Capacity,
-    pub password: Password,
     pending: BTreeMap<RequestId, PendingCommand>,
     /// The pending commands that go through the log.
     logged_count: usize,
@@ -304,9 +304,9 @@ impl Connection {
 }
 
 impl Clients {
-    pub fn new(clients_max: usize, store_bytes_max: u64, password: Password) -> Self {
+    pub fn new(clients_max: usize, store_bytes_max: u64) -> Self {
         let capacity = Capacity { clients: 0, clients_max, store_bytes_max };
-        let load = SharedLoad { capacity, password, ..SharedLoad::default() };
+        let load = SharedLoad { capacity, ..SharedLoad::default() };
         Self { load, ..Self::default() }
     }
 

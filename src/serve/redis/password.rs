@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 /// What is hashed with the secret. A handshake signs only JSON, so no peer can be made to sign this.
 const LABEL: &[u8] = b"granary client password";
 
-#[derive(Default)]
 pub struct Password {
     text: String,
     path: PathBuf,
