@@ -25,6 +25,7 @@ use crate::sim::play::{Failure, Run, SourcePosition};
 use anyhow::{Error, Result, bail};
 use open_record::{OpenRecord, incomplete_message, with_advice};
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -84,7 +85,11 @@ pub struct Checked {
 impl Recording {
     /// Whether a folder is that of a cluster.
     pub fn exists(data: &Path) -> bool {
-        data.join("cluster").is_file()
+        match data.join("cluster").metadata() {
+            Ok(metadata) => metadata.is_file(),
+            // A cluster's folder is private. Opening another user's then names the real cause.
+            Err(error) => error.kind() == ErrorKind::PermissionDenied && data.is_dir(),
+        }
     }
 
     /// Returns the log file of a server that was replayed from the cluster's folder `data`. Unlike
