@@ -62,9 +62,10 @@ fn a_stopped_server_goes_down_when_it_stops_and_never_crashes() {
         assert_lacks(&frame, &["crash", "gone down"]);
     }
     // A window on a cluster that has ended still shows the stores.
+    cluster.wait_until_all_agree();
     cluster.stop();
-    let (_, frame) = cluster.run_in_parent_dir("granary --print --size 120x40");
-    assert!(frame.contains("applied"), "{frame}");
+    let (_, frame) = cluster.run_in_parent_dir("granary --print --size 80x24");
+    assert!(frame.contains("last known") && frame.contains("all 3     something=new"), "{frame}");
     assert_lacks(&frame, &["crash", "DOWN"]);
 }
 
@@ -85,6 +86,13 @@ fn killed_servers_are_silent_and_a_lost_quorum_is_always_shown() {
     });
     let row = table.lines().nth(leader).expect("it has a row");
     assert!(row.contains("voter") && row.contains("unreachable"), "{table}");
+
+    // Time has a lane for each server, and a thick line stands for a leader.
+    let (_, frame) = cluster.run_in_parent_dir("granary --print --size 200x50");
+    let lane = frame.lines().find_map(|row| row.split_once(&format!("│ s{leader} ")));
+    let (_, lane) = lane.expect("it has a lane");
+    let (past, _) = lane.split_once('│').expect("a line marks the present");
+    assert!(past.contains('━') && past.trim_end_matches('/').ends_with(' '), "{frame}");
 
     let follower = cluster.follower();
     cluster.kill(follower);

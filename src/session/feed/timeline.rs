@@ -107,6 +107,21 @@ impl Dated for RoleChange {
     }
 }
 
+/// A server was paused, or its pause ended.
+#[derive(Clone, Copy, Debug)]
+struct PauseChange {
+    event: EventId,
+    tick: Tick,
+    server: NodeId,
+    is_paused: bool,
+}
+
+impl Dated for PauseChange {
+    fn event(&self) -> EventId {
+        self.event
+    }
+}
+
 impl Dated for Mark {
     fn event(&self) -> EventId {
         self.event
@@ -117,12 +132,17 @@ impl Dated for Mark {
 #[derive(Clone, Debug)]
 pub struct Timeline {
     role_changes: Branches<RoleChange>,
+    pause_changes: Branches<PauseChange>,
     marks: Branches<Mark>,
 }
 
 impl Default for Timeline {
     fn default() -> Self {
-        Self { role_changes: Branches::new(ROLE_CHANGES_MAX), marks: Branches::new(MARKS_MAX) }
+        Self {
+            role_changes: Branches::new(ROLE_CHANGES_MAX),
+            pause_changes: Branches::new(ROLE_CHANGES_MAX),
+            marks: Branches::new(MARKS_MAX),
+        }
     }
 }
 
@@ -144,6 +164,12 @@ impl Timeline {
         })
     }
 
+    /// Whether a server was paused at the end of a tick.
+    pub(crate) fn was_paused(&self, server: NodeId, tick: Tick) -> bool {
+        let mut changes = self.pause_changes.newest_first();
+        changes.find(|it| it.server == server && it.tick <= tick).is_some_and(|it| it.is_paused)
+    }
+
     /// The marks, newest first.
     pub fn marks(&self) -> impl Iterator<Item = &Mark> {
         self.marks.newest_first()
@@ -154,6 +180,9 @@ impl Timeline {
             if let Some(change) = role_change(event) {
                 self.role_changes.push(branch, change);
             }
+            if let Some(change) = pause_change(event) {
+                self.pause_changes.push(branch, change);
+            }
             if let Some(kind) = mark_kind(event) {
                 let mark = Mark { event: event.id, tick: event.tick, what: kind };
                 self.marks.push(branch, mark);
@@ -163,11 +192,13 @@ impl Timeline {
 
     pub(super) fn begin_branch(&mut self, branch: BranchId, fork_event: EventId) {
         self.role_changes.begin(branch, fork_event);
+        self.pause_changes.begin(branch, fork_event);
         self.marks.begin(branch, fork_event);
     }
 
     pub(super) fn switch_path(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
         self.role_changes.switch_path(tree, branch, last);
+        self.pause_changes.switch_path(tree, branch, last);
         self.marks.switch_path(tree, branch, last);
     }
 }
@@ -196,6 +227,15 @@ fn role_change(event: &ClusterEvent) -> Option<RoleChange> {
         }
         _ => return None,
     })
+}
+
+fn pause_change(event: &ClusterEvent) -> Option<PauseChange> {
+    let is_paused = match event.fact {
+        Fact::Paused => true,
+        Fact::Resumed | Fact::Restarted { .. } => false,
+        _ => return None,
+    };
+    Some(PauseChange { event: event.id, tick: event.tick, server: event.node?, is_paused })
 }
 
 fn mark_kind(event: &ClusterEvent) -> Option<MarkKind> {

@@ -49,7 +49,7 @@ impl Exclusion {
             Some(Self::Removed)
         } else if !node.is_up() {
             Some(Self::Down)
-        } else if node.is_paused() && view.is_replay() {
+        } else if node.is_paused() && view.is_replay() && !shows_last_known(view) {
             Some(Self::Silent)
         } else {
             // A server whose removal is not committed yet still counts.
@@ -67,6 +67,11 @@ impl Exclusion {
             Self::NotAdded => "not added",
         }
     }
+}
+
+/// Whether no server process runs any more. Their last known stores are then all that there is to show.
+pub(crate) fn shows_last_known(view: &View<'_>) -> bool {
+    view.is_replay() && !view.cluster.nodes().any(NodeView::is_running)
 }
 
 /// The servers whose stores are compared: the members that are known to be up.

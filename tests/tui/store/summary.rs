@@ -41,5 +41,5 @@ fn a_paused_server_counts_but_a_silent_process_does_not() {
 
     let mut window = after(3, &format!("{WRITE}; pause all"));
     as_replay(&mut window);
-    assert_eq!(band(&mut window), ["all silent", "No member is known to be up."]);
+    assert_eq!(band(&mut window), ["1 key, last known", "all 3  x=1"]);
 }

@@ -52,7 +52,7 @@ fn counting(view: &View<'_>, count: impl FnOnce() -> usize) -> Heading {
     }
 }
 
-/// Their replies count too.
+/// Whether only heartbeats and their replies are in flight.
 fn has_only_heartbeats(view: &View<'_>) -> bool {
     view.shows().viewpoint.is_none()
         && view.cluster.flight_count() <= CLASSIFIED_MAX

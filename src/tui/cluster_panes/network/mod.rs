@@ -20,8 +20,8 @@ use super::details;
 use crate::raft::ids::NodeId;
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
-use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::links::{FaultyLink, LinkFault};
 use crate::sim::explain::rpc::LostRpc;
 use crate::sim::explain::why::WhyQuestion;
@@ -183,8 +183,13 @@ fn drawn_flights<'a>(view: &View<'a>) -> impl Iterator<Item = &'a InFlight> {
     let omits_dots = ui.medium.slide().is_some() || (is_at_stop && !ui.is_running && !is_choosing);
     let subject = view.subject_message().filter(|_| omits_dots);
     let kept = [subject.map(|it| it.flight.number), subject.and_then(SubjectMessage::reply)];
+    // Only a later message shows a replay that an earlier one was lost, and a process that has ended gets none.
+    let is_replay = view.is_replay();
+    let is_running = |id| view.cluster.node(id).is_some_and(NodeView::is_running);
     let is_drawn = move |flight: &&InFlight| {
-        !omits_dots || !is_dot(view, flight) || kept.contains(&Some(flight.number))
+        let is_lost =
+            is_replay && !(is_running(flight.envelope.from) && is_running(flight.envelope.to));
+        !is_lost && (!omits_dots || !is_dot(view, flight) || kept.contains(&Some(flight.number)))
     };
     view.cluster.flights_by_arrival(0).filter(is_drawn)
 }

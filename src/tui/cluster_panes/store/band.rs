@@ -141,7 +141,7 @@ fn shown_groups<'a>(view: &View<'a>, stores: &[NodeSet]) -> Vec<Group<'a>> {
 }
 
 /// The pairs that fit into rows of `width`, each row in alphabetical order. Unless all keys fit
-/// whole, a long pair gets half a row, and a key that is left over gets the columns that are.
+/// whole, a long pair gets half a row, and a key that is left over gets the remaining columns.
 fn shown_pairs<'a>(
     view: &View<'a>,
     keys: &[&'a [u8]],
@@ -213,7 +213,7 @@ fn title(view: &View<'_>, keys: Option<&Keys<'_>>, hidden: &[String], width: u16
         format!("{} {}", group_name(view, servers), exclusion.word())
     };
     let excluded: Vec<_> = words::group_servers(excluded).into_iter().map(note).collect();
-    let counts = key_counts(keys);
+    let counts = key_counts(view, keys);
     let mut wordings = Vec::new();
     let [long, short] = [counts.first(), counts.last()];
     for (counts, excluded) in

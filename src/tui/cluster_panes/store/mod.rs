@@ -17,7 +17,7 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::store_keys::{Keys, compared_servers, recent_keys};
+use crate::tui::view_model::store_keys::{Keys, compared_servers, recent_keys, shows_last_known};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -64,15 +64,18 @@ fn key_texts(view: &View<'_>) -> Vec<String> {
 }
 
 fn title(view: &View<'_>, width: u16) -> Heading {
-    let wordings = key_counts(Keys::of(view).as_ref());
+    let wordings = key_counts(view, Keys::of(view).as_ref());
     let counts = words::first_that_fits(wordings, width.saturating_sub(columns("─ Store ─  ─")));
     Heading { name: Some("Store".to_owned()), ..Heading::counting(view.theme, counts) }
 }
 
 /// Counts the keys and those that differ, longest wording first. Empty if there are no keys.
-fn key_counts(keys: Option<&Keys<'_>>) -> Vec<String> {
+fn key_counts(view: &View<'_>, keys: Option<&Keys<'_>>) -> Vec<String> {
     let Some(keys) = keys.filter(|keys| keys.count() > 0) else { return Vec::new() };
     let all_keys = words::count(keys.count() as u64, "key", "keys");
+    if shows_last_known(view) {
+        return vec![format!("{all_keys}, last known"), "last known".to_owned()];
+    }
     match keys.differing.as_ref().map(|differing| differing.len() as u64) {
         Some(0) => vec![all_keys],
         None => vec!["many keys differ".to_owned()],

@@ -158,6 +158,9 @@ impl Canvas<'_> {
             None => node.hard_state().term,
         };
         self.draw_roles(server, &changes, first_term);
+        if self.view.is_replay() {
+            self.clear_silences(server);
+        }
         for stretch in &self.diagram.compressed {
             let middle = stretch.middle();
             let row = self.diagram.row(server);
@@ -192,6 +195,17 @@ impl Canvas<'_> {
             start = start.max(run_start);
         }
         self.draw_segment(start..diagram.now_x, row, state, term);
+    }
+
+    /// Leaves a gap in the lane of a server process while it was silent, because it may have had no role then.
+    fn clear_silences(&mut self, server: NodeId) {
+        let Self { view, diagram, .. } = *self;
+        let timeline = view.simulation.feed().timeline();
+        for column in 0..diagram.now_x {
+            if diagram.tick_at(column).is_some_and(|tick| timeline.was_paused(server, tick)) {
+                self.put(column, diagram.row(server), ' ', view.theme.text());
+            }
+        }
     }
 
     fn draw_segment(&mut self, columns: Range<i32>, row: u16, state: LaneState, term: Term) {
