@@ -9,6 +9,7 @@
 //! In a hand-out, each task continues from the student's solution to the one before. In a play with model solutions it
 //! continues from the model, and the part says so by beginning with `back hand-in`.
 
+mod hand_out;
 mod origin;
 mod writing;
 
@@ -186,42 +187,12 @@ impl Exercise {
         })
     }
 
-    /// The statements of a hand-out that follow its first task: each later task, and the steps that lead to it. Fails if
-    /// students could not get there from a solution of their own.
-    #[doc(hidden)]
-    pub fn later_tasks(&self) -> Result<Vec<Statement>, String> {
-        let mut statements = Vec::new();
-        for pair in self.goals.windows(2) {
-            let (previous, goal) = (pair[0], pair[1]);
-            if task_at(&self.play, previous).needs_break {
-                let line = self.play.statements[previous].place.line;
-                return Err(format!(
-                    "students cannot get past the impossible goal in line {line}: make it the last"
-                ));
-            }
-            statements.push(Instruction::ResetCounters.into());
-            for step in steps_between(&self.play, previous, goal) {
-                if depends_on_exact_steps(&step.what) {
-                    return Err(format!(
-                        "`{}` in line {} may work only after your own solution, but students go on from theirs",
-                        statement_text(step),
-                        step.place.line
-                    ));
-                }
-                statements.push(step.clone());
-            }
-            let task = goal..task_at(&self.play, goal).solution.start;
-            statements.extend_from_slice(&self.play.statements[task]);
-        }
-        Ok(statements)
-    }
-
     pub fn grade(&self, hand_in: &Play) -> Grade {
         self.grade_with_remark(hand_in, "").0
     }
 
-    /// Grades a hand-in that was parsed from `text`. Also returns a remark if the hand-in was made for another exercise,
-    /// or passes without covering all goals. A failing grade repeats the remark in its reason.
+    /// Grades a hand-in that was parsed from `text`. Also returns a remark if the hand-in was made for another exercise.
+    /// A failing grade repeats the remark in its reason.
     pub fn grade_with_remark(&self, hand_in: &Play, text: &str) -> (Grade, Option<String>) {
         let exercise = self.version_for(hand_in);
         let student = hand_in.title.clone();
@@ -232,16 +203,15 @@ impl Exercise {
         };
         let mut parts = Part::all_in(&hand_in.statements[mark_index..]);
         parts.truncate(exercise.goals.len());
-        let (origin, mut remark) = exercise.origin(hand_in, mark_index, parts.len(), text);
-        let mut outcome = overall(exercise.judge_parts(&parts, origin));
-        let claims_impossible = parts.iter().any(|part| part.claims_impossible);
+        let (origin, remark) = exercise.origin(hand_in, mark_index, parts.len(), text);
+        let mut judgements = exercise.judge_parts(&parts, origin);
         // The first goal of a built-in challenge is enough to pass it.
-        let is_incomplete = parts.len() < exercise.goals.len() && self.pipelined.is_none();
+        if parts.len() < exercise.goals.len() && self.pipelined.is_none() {
+            judgements.push(Judgement::NotReached("nothing was done".to_owned()));
+        }
+        let mut outcome = overall(judgements);
+        let claims_impossible = parts.iter().any(|part| part.claims_impossible);
         match (&mut outcome, &remark) {
-            (Judgement::Reached(_), None) if is_incomplete => {
-                let (count, all) = (parts.len(), exercise.goals.len());
-                remark = Some(format!("it covers only {count} of {all} goals"));
-            }
             (Judgement::Reached(_), _) => {}
             (_, Some(remark))
                 if origin == Origin::OtherExercise
@@ -409,15 +379,6 @@ fn steps_between(play: &Play, previous: usize, goal: usize) -> impl Iterator<Ite
         let instruction = statement.what.under(play.setup.rules);
         matches!(instruction, Some(Act { .. } | Until { .. } | Mark(_) | Back(_) | BackTo(_)))
     })
-}
-
-/// Whether an instruction refers to the messages, events or step count that earlier steps have left.
-fn depends_on_exact_steps(instruction: &Instruction) -> bool {
-    match instruction {
-        Instruction::Until { condition, .. } => condition.asks_for_event(),
-        Instruction::BackTo(_) | Instruction::Act { action: Action::Message(..), .. } => true,
-        _ => false,
-    }
 }
 
 fn mark_index(hand_in: &Play) -> Option<usize> {

@@ -376,12 +376,19 @@ fn rank_in_task(instruction: &Instruction) -> Option<u8> {
     }
 }
 
+/// Whether `rest` is empty, or holds the later tasks of a hand-out. `run` never gets to those, so they may expect nothing.
+fn may_follow_unsolved_task(rest: &[Statement]) -> bool {
+    let Some(first) = rest.first() else { return true };
+    let is_expectation = |it: &Statement| matches!(it.what, Instruction::Expect(_));
+    first.what == Instruction::ResetCounters
+        && goals(rest).next().is_some()
+        && !rest.iter().any(is_expectation)
+}
+
 fn check_task(statements: &[Statement], goal: usize) -> Result<(), ParseError> {
     let Some(task) = task(statements, goal) else { return Ok(()) };
     let position = statements[goal].place;
-    let next = statements.get(task.solution.end);
-    let needs_solution = next.is_some_and(|next| next.what != Instruction::ResetCounters);
-    if task.solution.is_empty() && needs_solution {
+    if task.solution.is_empty() && !may_follow_unsolved_task(&statements[task.solution.end..]) {
         let message = "a `goal` needs a `solve:` below it, unless the play ends there";
         return Err(ParseError::custom(position, message));
     }

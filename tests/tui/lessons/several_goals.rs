@@ -103,7 +103,7 @@ fn in_the_teachers_own_file_each_goal_goes_on_from_the_model_solution() {
     let exercise = exercise("");
     let mut window = at_first_task(&exercise);
     window.line("elect s2; settle");
-    assert_eq!(grade(&mut window, &exercise), "reached: 2 actions; it covers only 1 of 2 goals");
+    assert_eq!(grade(&mut window, &exercise), "not reached: goal 2: nothing was done");
     window.sees("only 1 of 2 goals").keys("n").sees("Write it.");
     assert_eq!(window.leader().0, 3);
     window.line("submit tea=mint; settle");
@@ -158,6 +158,16 @@ fn what_a_hand_out_cannot_keep_is_named() {
         let printed = hand_out(&exercise);
         assert!(printed.code == code && printed.err.contains(words), "{words}: {}", printed.err);
         assert_eq!(printed.out.is_empty(), code != 0);
+    }
+}
+
+#[test]
+fn only_another_goal_may_follow_a_goal_without_a_solution() {
+    let printed = hand_out(&exercise("")).out;
+    let (first, _) = printed.split_once("goal s2").expect("it has the second goal");
+    for rest in ["tick 3\n", "expect leaders = 7\ngoal s1 role=down \"Crash it.\"\n"] {
+        let ran = run_with(&["run", "-"], format!("{first}{rest}").as_bytes());
+        assert!(ran.code == 2 && ran.err.contains("needs a `solve:`"), "{}", ran.err);
     }
 }
 

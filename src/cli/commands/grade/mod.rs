@@ -21,7 +21,7 @@ records! {
     "grade", "The result of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the \
         reason. `same_as` is an earlier file with the same steps. `path` includes the folder that you named. A folder \
         without a hand-in is unreadable; if it is a subfolder, `skipped` is true and it does not change the exit code. \
-        `remark` names the exercise that a hand-in is for, if that is another one, or says that it lacks later goals.",
+        `remark` names the exercise that a hand-in is for, if that is another one.",
     struct GradeLine<'a> {
         file: &'a str, student: Option<&'a str>, verdict: &'a str, actions: Option<usize>, why: Option<String>,
         same_as: Option<&'a String>, path: String, skipped: bool, remark: Option<&'a str>,

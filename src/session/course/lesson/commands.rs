@@ -143,18 +143,22 @@ impl Simulation {
     /// model, the play runs on to its next goal.
     pub(crate) fn show_text_over_own_solution(&mut self) -> bool {
         if let Some(attempt) = self.attempt().filter(|it| it.is_done() && !it.has_solution()) {
-            let end = attempt.task.solution.end;
-            let next_goal = lesson::goals(self.story.statements()).find(|goal| *goal > end);
-            let Some(next_goal) = next_goal else { return false };
-            self.stop();
-            (end..=next_goal).for_each(|index| self.queue_statement_of_play(index));
-            return true;
+            return self.continue_to_next_goal(attempt.task.solution.end);
         }
         let text = self.attempt().and_then(|attempt| {
             attempt.valid_text_after_task().filter(|_| attempt.differs_from_solution())
         });
         self.student.text_after_task = text.map(|index| (index, self.history.here()));
         text.is_some()
+    }
+
+    /// Runs the play from the statement `start` to the next goal. Returns `false` if there is none.
+    fn continue_to_next_goal(&mut self, start: usize) -> bool {
+        let next_goal = lesson::goals(self.story.statements()).find(|goal| *goal > start);
+        let Some(next_goal) = next_goal else { return false };
+        self.stop();
+        (start..=next_goal).for_each(|index| self.queue_statement_of_play(index));
+        true
     }
 
     /// Each time that a task was solved, newest first. Each ends with the action that reached the goal, because a partial
