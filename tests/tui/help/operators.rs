@@ -26,6 +26,7 @@ fn the_first_answer_has_what_an_operator_must_type_or_know() {
         ("which redis commands work", "MGET"),
         ("NOAUTH Authentication required", "granary/password"),
         ("can other users on this machine read my store", "granary/password"),
+        ("how do I change the password", "how to change the password"),
         ("redis-cli asks for a password", "REDISCLI_AUTH"),
         ("CLUSTERDOWN on a new cluster", "all its founders"),
         ("new-run refuses", "log or snapshot is damaged"),
