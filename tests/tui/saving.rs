@@ -187,7 +187,10 @@ fn saving_in_a_replay_keeps_the_rest_and_the_new_note() {
     let original = save_demo(&mut after(3, DEMO));
     let mut window = reopen(&original, None);
     let text = save_demo(window.keys("n n n").line("note \"Who has won?\""));
-    window.sees("demo.play --at 'line ");
+    let note_line =
+        text.lines().position(|line| line.contains("Who has won?")).expect("it is saved") + 1;
+    // `line N` is the moment before line N runs, and the note is on screen.
+    window.sees(&format!("demo.play --at 'line {}'", note_line + 1));
     assert_eq!(window.view().now(), Tick(2));
     let ending = |text: &str| text[text.find("tea mint").expect("it has the write")..].to_owned();
     assert_eq!(ending(&text), ending(&original));

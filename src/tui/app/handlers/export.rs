@@ -203,7 +203,7 @@ impl App {
                 return format!("saved {name}, but this branch is empty: B lists the others");
             }
             Some(Omission::UndoneSteps) => {
-                "saved the play's rest, not the steps that you undid".to_owned()
+                "saved the rest of the play, not the steps that you undid".to_owned()
             }
             Some(Omission::RestOfOwnPlay | Omission::RestOfBuiltInPlay) => {
                 "saved without the part of the play that has not run yet".to_owned()

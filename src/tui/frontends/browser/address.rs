@@ -71,7 +71,7 @@ fn open_built_in(request: &str, entropy: u64) -> Result<Simulation, String> {
     Err(format!("there is no play `{name}`; {hint}"))
 }
 
-/// An address cannot well have spaces, so `lesson-1`, `lessons/1` and `lesson1` all stand for `lesson 1`.
+/// Spaces are awkward in an address, so `lesson-1`, `lessons/1` and `lesson1` all stand for `lesson 1`.
 fn with_spaces(request: &str) -> String {
     let word_end = request.find(|it: char| !it.is_alphabetic()).unwrap_or(request.len());
     let (word, rest) = request.split_at(word_end);
