@@ -2,9 +2,9 @@
 
 use super::output;
 use super::sources::{STDIN, display_name};
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use granary::explain::logs::Logs;
-use granary::text::decode;
+use granary::text::{NUL_ERROR, decode};
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read};
@@ -64,10 +64,12 @@ fn read_file(name: &OsStr) -> Result<Logs> {
         "this is too large for logs: it has more than 1 MiB"
     );
     let bytes = decode(&bytes);
+    let lines = || bytes.split(|byte| *byte == b'\n');
+    if let Some(line) = lines().position(|line| line.contains(&0)) {
+        bail!("line {}: {NUL_ERROR}", line + 1);
+    }
     let logs = Logs::parse(&String::from_utf8_lossy(&bytes));
-    let Some(bad_line) =
-        bytes.split(|byte| *byte == b'\n').position(|line| str::from_utf8(line).is_err())
-    else {
+    let Some(bad_line) = lines().position(|line| str::from_utf8(line).is_err()) else {
         return Ok(logs?);
     };
     let advice = format!("line {}: this is not valid UTF-8; save the file as UTF-8", bad_line + 1);

@@ -6,20 +6,27 @@
 //! line feed look alike.
 //!
 //! Sentences use [`short`]. Traces use [`exact`], which does tell the two apart, and JSON uses [`for_json`]. Text files are
-//! read through [`decode`].
+//! read through `decode`.
 
 #[cfg(feature = "sim")]
 pub(crate) mod checksum;
+#[cfg(feature = "sim")]
 mod decoder;
 #[cfg(feature = "sim")]
 pub(crate) mod glyphs;
+#[cfg(feature = "sim")]
+mod normalize;
 mod shaping;
 
 use std::borrow::Cow;
 use std::fmt::{Display, Write};
 
+#[cfg(feature = "sim")]
 pub(crate) use decoder::Lines;
-pub use decoder::decode;
+#[cfg(feature = "sim")]
+pub use decoder::{NUL_ERROR, decode};
+#[cfg(feature = "sim")]
+pub(crate) use normalize::{LINE_ENDS, from_full_width, unify_line_ends};
 
 /// The most characters of a key or a value that a sentence shows.
 pub const TEXT_CHARS_MAX: usize = 40;

@@ -19,8 +19,8 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::addresses::ADDRESS_BYTES_MAX;
 use crate::raft::log::wire::SnapshotPoint;
-use crate::raft::text::decode;
 use crate::raft::text::visible;
+use crate::raft::text::{decode, unify_line_ends};
 use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_play;
@@ -160,7 +160,7 @@ impl ClusterSpec {
     /// Parses the file's contents. The error is a message for the user, which names the line if possible.
     pub(crate) fn read(contents: impl AsRef<[u8]>) -> Result<Self, String> {
         // Lossy decoding does no harm: only a comment can contain non-ASCII text. Even a lone CR ends a line here.
-        let text = String::from_utf8_lossy(&decode(contents.as_ref())).replace('\r', "\n");
+        let text = unify_line_ends(&String::from_utf8_lossy(&decode(contents.as_ref())));
         let mut lines = ClusterLines::default();
         let mut header = String::new();
         for (number, line) in (1..).zip(text.lines()) {

@@ -174,12 +174,18 @@ impl<'a> Class<'a> {
     /// as Windows-1252.
     fn grade_text(&self, path: &Path, name: String, bytes: &[u8]) -> Entry {
         let text = String::from_utf8_lossy(bytes);
-        let kind = if text.contains("mark hand-in") { Kind::HandIn } else { Kind::OtherFile };
+        // A hand-in that is partly UTF-16 must be reported, and not passed over as some other file.
+        let is_hand_in = text.replace('\0', "").contains("mark hand-in");
+        let kind = if is_hand_in { Kind::HandIn } else { Kind::OtherFile };
         let is_utf8 = str::from_utf8(bytes).is_ok();
+        let has_nul = bytes.contains(&0);
         let play = match parse_bytes(text.as_bytes()) {
             Ok(play) => play,
+            Err(error) if has_nul && (is_hand_in || is_utf8) => {
+                return Entry::unreadable(path, name, kind, error.to_string());
+            }
             // The file is probably a document or a picture, so a syntax error would not help.
-            Err(error) if error.place == SourcePosition::START => {
+            Err(error) if has_nul || error.place == SourcePosition::START => {
                 let reason = "this is not a play; students save one by pressing W during the task";
                 return Entry::unreadable(path, name, kind, reason);
             }

@@ -28,7 +28,7 @@ use super::statement::{
 };
 use super::token::{Symbol, Token, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
-use crate::raft::text::decode;
+use crate::raft::text::{NUL_ERROR, decode};
 use crate::sim::cluster::settings::Setup;
 pub(super) use advice::SOLUTION_ADVICE;
 use cursor::Cursor;
@@ -105,9 +105,15 @@ pub fn parse_bytes(bytes: &[u8]) -> Result<Play, ParseError> {
             return Err(ParseError::custom(SourcePosition::START, advice));
         }
     }
+    if let Some(offset) = bytes.iter().position(|byte| *byte == 0) {
+        return Err(error_after(&bytes[..offset], NUL_ERROR));
+    }
     match str::from_utf8(&bytes) {
         Ok(text) => parse_play(text),
-        Err(error) => Err(invalid_utf8_error(&bytes, error.valid_up_to())),
+        Err(error) => Err(error_after(
+            &bytes[..error.valid_up_to()],
+            "this is not UTF-8: save the file as UTF-8 text",
+        )),
     }
 }
 
@@ -211,16 +217,16 @@ fn check_size(text: &[u8]) -> Result<(), ParseError> {
     Err(ParseError::custom(SourcePosition::START, message))
 }
 
-/// The error for invalid UTF-8, positioned at the first bad byte.
-fn invalid_utf8_error(bytes: &[u8], valid_len: usize) -> ParseError {
-    let before = String::from_utf8_lossy(&bytes[..valid_len]);
+/// An error at the byte that follows `before`.
+fn error_after(before: &[u8], message: &str) -> ParseError {
+    let before = String::from_utf8_lossy(before);
     let before = with_lf_line_ends(&before);
     let line = before.rsplit('\n').next().unwrap_or("");
     let position = SourcePosition {
         line: before.matches('\n').count() as u64 + 1,
         column: line.chars().count() as u64 + 1,
     };
-    ParseError::custom(position, "this is not UTF-8: save the file as UTF-8 text")
+    ParseError::custom(position, message)
 }
 
 /// The alternatives expected at the end of an unfinished line; none if it has an earlier error.

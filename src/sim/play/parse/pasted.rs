@@ -4,7 +4,7 @@
 //! Characters are replaced one for one, so columns stay correct; only invisible ones are removed. The contents of strings
 //! and comments are kept.
 
-use crate::raft::text::is_unseen;
+use crate::raft::text::{from_full_width, is_unseen};
 use std::borrow::Cow;
 use std::str::Chars;
 
@@ -113,19 +113,14 @@ fn is_quote(c: char) -> bool {
     to_ascii(c) == '"'
 }
 
-/// The distance from an ASCII character to its full-width form.
-const FULL_WIDTH_OFFSET: u32 = 0xfee0;
-
-/// Maps a character to its ASCII equivalent. Commas and backticks count as spaces. Chinese and Japanese input methods
-/// have a full-width form of each ASCII character.
+/// Maps a character to its ASCII equivalent. Commas and backticks count as spaces.
 fn to_ascii(c: char) -> char {
     match c {
         ',' | '`' | '、' => ' ',
         '\0'..='~' => c,
         '‐'..='―' | '−' => '-',
         '“'..='‟' => '"',
-        '！'..='～' => char::from_u32(u32::from(c) - FULL_WIDTH_OFFSET).map_or(c, to_ascii),
         _ if c.is_whitespace() => ' ',
-        _ => c,
+        _ => from_full_width(c).map_or(c, to_ascii),
     }
 }

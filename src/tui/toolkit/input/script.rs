@@ -1,6 +1,7 @@
 //! Handles input from non-Latin keyboard layouts and input methods.
 
 use super::{Key, KeyCode};
+use crate::raft::text::from_full_width;
 
 /// Replaces the key's character with its [`ascii_equivalent`].
 pub(crate) fn to_ascii_key(key: Key) -> Key {
@@ -19,13 +20,12 @@ pub(crate) fn is_non_latin_key(key: Key) -> bool {
 pub(crate) fn ascii_equivalent(character: char) -> char {
     // Each of these ranges is in the order of ASCII.
     let (first, first_ascii) = match character {
-        '！'..='～' => ('！', '!'),
         '\u{660}'..='\u{669}' => ('\u{660}', '0'),
         '\u{6f0}'..='\u{6f9}' => ('\u{6f0}', '0'),
         '\u{3000}' => return ' ',
         '。' => return '.',
         '\u{61f}' => return '?',
-        _ => return character,
+        _ => return from_full_width(character).unwrap_or(character),
     };
     let offset = u32::from(character) - u32::from(first);
     char::from_u32(u32::from(first_ascii) + offset).unwrap_or(character)

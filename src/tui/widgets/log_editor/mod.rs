@@ -12,6 +12,7 @@ mod rows;
 pub(crate) use draw::Canvas;
 
 use crate::raft::ids::NodeId;
+use crate::raft::text::unify_line_ends;
 use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{
     Analysis, Answers, Logs, LogsError, RowChanges, RunFacts, Verdict,
@@ -220,7 +221,7 @@ impl LogEditor {
                 "this text is too long to paste; open it with `granary-tui --logs FILE`",
             );
         }
-        let text = text.replace("\r\n", "\n").replace(['\r', '\u{b}', '\u{c}'], "\n");
+        let text = unify_line_ends(text);
         let text = text.trim_matches('\n');
         let had_rows = !self.draft.is_suggestion && !self.text().is_empty();
         match self.change(false, |draft| draft.paste(text)) {

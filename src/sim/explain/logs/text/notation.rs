@@ -10,9 +10,10 @@
 //! Rows are separated by line breaks or, in a text of one line, by `/`. Words are separated by spaces. Either all logs
 //! have a label, or none has. [`super::read`] guesses the meaning of any other text.
 
-use super::read::{LINE_ENDS, is_heading_or_range};
+use super::read::is_heading_or_range;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::Role;
+use crate::raft::text::LINE_ENDS;
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::explain::logs::model::command::{GivenCommand, is_quotable, is_word};
 use crate::sim::explain::logs::model::faults::{Links, Outage};

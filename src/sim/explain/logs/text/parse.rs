@@ -3,10 +3,11 @@
 use super::notation::{
     self, Mistake, has_own_words, is_about_network, is_space, number_in, span_in,
 };
-use super::read::{self, Cause, LINE_ENDS, Refusal, is_reserved};
+use super::read::{self, Cause, Refusal, is_reserved};
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
 use crate::raft::node::event::words::count;
+use crate::raft::text::LINE_ENDS;
 use crate::raft::text::visible;
 use crate::sim::explain::logs::model::given::{GivenLog, Logs, StatedLeader};
 use std::ops::Range;

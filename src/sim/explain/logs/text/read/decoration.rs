@@ -4,9 +4,7 @@
 use super::labels::{is_server_id, means_down};
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
 use super::variables::{Variables, has_only_markers};
-use crate::raft::text::is_unseen;
-
-pub(crate) const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
+use crate::raft::text::{from_full_width, is_unseen, unify_line_ends};
 
 /// A comment that may hold a server's log is added to `ignored`.
 pub(super) fn strip(text: &str, ignored: &mut Vec<String>) -> String {
@@ -33,17 +31,14 @@ pub(super) fn strip(text: &str, ignored: &mut Vec<String>) -> String {
 
 /// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
 fn normalized(text: &str) -> String {
-    let text =
-        text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
+    let text = unify_line_ends(text).replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
     let mut plain = String::new();
     let text = text.replace("'s log", " log");
     let mut is_in_angles = false;
     for (position, character) in text.char_indices() {
         let is_before_digit = text.as_bytes().get(position + 1).is_some_and(u8::is_ascii_digit);
-        let offset_from = |first: char| u32::from(character) - u32::from(first);
         match character {
-            _ if LINE_ENDS.contains(&character) => plain.push('\n'),
-            '\t' => plain.push(character),
+            '\n' | '\t' => plain.push(character),
             '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
             '│' => plain.push('|'),
             '⟨' | '〈' | '【' => plain.push('['),
@@ -65,13 +60,12 @@ fn normalized(text: &str) -> String {
             '→' => plain.push(':'),
             // `1₂` is not 12, so that subscript stays and is refused.
             '₀'..='₉' if !text[..position].ends_with(|last: char| last.is_ascii_digit()) => {
-                plain.extend(char::from_digit(offset_from('₀'), 10));
+                plain.extend(char::from_digit(u32::from(character) - u32::from('₀'), 10));
             }
-            '！'..='～' => plain.extend(char::from_u32(u32::from('!') + offset_from('！'))),
             '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
             _ if character.is_whitespace() => plain.push(' '),
             _ if is_unseen(character) => {}
-            _ => plain.push(character),
+            _ => plain.push(from_full_width(character).unwrap_or(character)),
         }
     }
     plain

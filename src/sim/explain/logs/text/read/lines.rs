@@ -3,7 +3,8 @@
 use super::labels::{bare, shared_label};
 use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
 use super::variables::{Variables, has_only_markers, is_marker};
-use super::{LINE_ENDS, Refusal, decoration};
+use super::{Refusal, decoration};
+use crate::raft::text::unify_line_ends;
 use crate::sim::explain::logs::text::notation::is_about_network;
 
 pub(super) const OPENING: [char; 3] = ['[', '{', '('];
@@ -43,7 +44,7 @@ struct Line {
 pub(super) fn take_network_rows(text: &str) -> (String, Vec<(usize, String)>) {
     let mut rest = String::new();
     let mut rows = Vec::new();
-    for (number, line) in (1..).zip(text.replace("\r\n", "\n").split(LINE_ENDS)) {
+    for (number, line) in (1..).zip(unify_line_ends(text).split('\n')) {
         let (network, others): (Vec<_>, Vec<_>) =
             line.split_inclusive(['/', ';']).partition(|part| is_about_network(part));
         let line = others.concat();

@@ -33,7 +33,6 @@ use rows::Row;
 use std::collections::BTreeSet;
 use variables::{Name, Variable, Variables};
 
-pub(crate) use decoration::LINE_ENDS;
 pub(crate) use labels::{is_heading_or_range, is_reserved};
 
 /// A line that cannot be read.

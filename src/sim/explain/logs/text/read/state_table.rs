@@ -1,8 +1,8 @@
 //! Refuses a table that has columns for the servers' variables, because their values would be read as entries.
 
 use super::Refusal;
-use super::decoration::LINE_ENDS;
 use super::tokens::is_number;
+use crate::raft::text::unify_line_ends;
 
 /// Column headings that always mean a server's variable.
 const VARIABLES: [&str; 4] = ["currentterm", "votedfor", "commitindex", "lastapplied"];
@@ -12,8 +12,8 @@ const OTHER_COLUMNS: [&str; 9] =
     ["server", "node", "peer", "replica", "name", "id", "role", "state", "log"];
 
 pub(super) fn check(text: &str) -> Result<(), Refusal> {
-    let text = text.replace("\r\n", "\n").to_ascii_lowercase().replace('_', "");
-    let Some(position) = text.split(LINE_ENDS).position(is_header) else { return Ok(()) };
+    let text = unify_line_ends(text).to_ascii_lowercase().replace('_', "");
+    let Some(position) = text.split('\n').position(is_header) else { return Ok(()) };
     let message = "variables cannot have columns of their own, so put `term=3 vote=s2 commit=2` after each log";
     Err(Refusal::at(position + 1, message))
 }

@@ -5,11 +5,11 @@
 //! Their values look like terms, labels and commands. So each variable is replaced by one marker character before the
 //! line is split, and the later steps treat the marker as a remark. [`super::state`] gives the values their meaning.
 
-use super::LINE_ENDS;
 use super::labels::{SERVER_NOUNS, bare, is_role, is_server_id};
 use super::lines::{CLOSING, OPENING, split_remark};
 use super::rows::{ROLE_KEYS, is_lone_command};
 use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
+use crate::raft::text::LINE_ENDS;
 use crate::sim::explain::logs::text::notation::is_own_word;
 use std::collections::BTreeSet;
 
