@@ -5,6 +5,7 @@ use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::session::saved::journal::FileChange;
 use granary::session::simulation::OpenPlay;
+use granary::text::decode;
 
 const EXERCISE: &str = include_str!("exercises/higher-term.play");
 
@@ -19,7 +20,7 @@ fn encodings(text: &str) -> Vec<(&'static str, Vec<u8>)> {
         ("mixed line ends", mixed.into_bytes()),
         ("UTF-16", utf16(&windows, u16::to_le_bytes)),
         ("big-endian UTF-16", utf16(&windows, u16::to_be_bytes)),
-        ("UTF-16 without a mark, and CR", utf16(&old_mac, u16::to_le_bytes)),
+        ("UTF-16 and CR", utf16(&format!("\u{feff}{old_mac}"), u16::to_le_bytes)),
         ("a byte order mark and CRLF", windows.into_bytes()),
         ("CR", old_mac.into_bytes()),
     ]
@@ -88,14 +89,56 @@ fn a_session_resumes_in_all_encodings_and_with_trailing_spaces_added_or_removed(
 }
 
 #[test]
-fn invalid_utf_16_is_reported_with_its_position() {
+fn invalid_utf_16_becomes_a_replacement_character() {
     let lone_surrogate = b"\xff\xfe#\0\n\0#\0\0\xd8\n\0";
-    let folder = Folder::with(&[("bad.play", lone_surrogate)]);
+    assert_eq!(decode(lone_surrogate), "#\n#\u{fffd}\n".as_bytes());
+}
+
+#[test]
+fn invalid_utf_8_after_a_byte_order_mark_is_reported_with_its_position() {
+    let folder = Folder::with(&[("bad.play", b"\xef\xbb\xbf#\n#\xe9\n")]);
     let error = run(&["run", &folder.path_string("bad.play")]).err;
     assert!(
         error.ends_with("bad.play:2:2: this is not UTF-8: save the file as UTF-8 text\n"),
         "{error}"
     );
+}
+
+/// PowerShell's `>>` appends UTF-16 to a file in UTF-8, without a mark.
+#[test]
+fn utf_16_without_a_mark_is_refused_by_name_at_its_line() {
+    let start = "{\"raft\":\"start\",\"node\":1}\n";
+    for (command, line) in [("run", "# café\n"), ("explain", "1 1 2\n"), ("judge", start)] {
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            let utf16: Vec<u8> = line.encode_utf16().flat_map(order).collect();
+            let appended = [line.as_bytes(), &utf16].concat();
+            for (number, bytes) in [(1, utf16), (2, appended)] {
+                let folder = Folder::with(&[("file", &bytes)]);
+                let ran = run(&[command, &folder.path_string("file")]);
+                let text = (ran.out + &ran.err).split_whitespace().collect::<Vec<_>>().join(" ");
+                assert_eq!(ran.code, 2, "{command}: {text}");
+                assert!(text.contains("may be UTF-16"), "{command}: {text}");
+                let places = [format!("file:{number}"), format!("line {number}")];
+                assert!(places.iter().any(|place| text.contains(place)), "{command}: {text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn grade_tells_a_hand_in_with_nul_bytes_from_a_picture() {
+    let hand_in = format!("{EXERCISE}mark hand-in\n# café\n");
+    let utf16: Vec<u8> = hand_in.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    let folder = Folder::with(&[
+        ("exercise.play", EXERCISE.as_bytes()),
+        ("hand-in.play", &utf16),
+        ("picture.play", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"),
+    ]);
+    for (file, reason) in [("hand-in.play", "UTF-16"), ("picture.play", "this is not a play")] {
+        let ran = run(&["grade", &folder.path_string("exercise.play"), &folder.path_string(file)]);
+        let text = ran.out + &ran.err;
+        assert!(text.contains(reason), "{file}: {text}");
+    }
 }
 
 #[test]

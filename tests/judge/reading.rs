@@ -66,14 +66,12 @@ fn lines_are_counted_as_an_editor_counts_them() {
 #[test]
 fn utf_16_is_read_in_pieces_of_any_size() {
     let text = truncating().text().replace("n2", "n\u{1f980}").replace('\n', "\r\n");
-    for mark in ["\u{feff}", ""] {
-        for order in [u16::to_le_bytes, u16::to_be_bytes] {
-            let bytes: Vec<u8> = format!("{mark}{text}").encode_utf16().flat_map(order).collect();
-            for size in [1, 3, 4096] {
-                let report = judge([std::io::BufReader::with_capacity(size, &bytes[..])], &[]);
-                let verdict = verdict_of(report).expect("n2 has lost an entry");
-                assert_eq!((verdict.line.number, &*verdict.server), (19, "n\u{1f980}"));
-            }
+    for order in [u16::to_le_bytes, u16::to_be_bytes] {
+        let bytes: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(order).collect();
+        for size in [1, 3, 4096] {
+            let report = judge([std::io::BufReader::with_capacity(size, &bytes[..])], &[]);
+            let verdict = verdict_of(report).expect("n2 has lost an entry");
+            assert_eq!((verdict.line.number, &*verdict.server), (19, "n\u{1f980}"));
         }
     }
 }

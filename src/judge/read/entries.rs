@@ -2,7 +2,7 @@
 
 use super::TraceReader;
 use super::fields::{Fields, RawField, Source};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::libraries;
 use super::reading::Part;
 use super::spellings::KeyScope;
@@ -46,7 +46,7 @@ impl TraceReader {
         fields: &Fields<'j>,
     ) -> Option<RawField<'j>> {
         let entry = self.entry_fields(object.value());
-        let is_list = |raw: &RawField<'_>| matches!(raw.value(), Json::List(_));
+        let is_list = |raw: &RawField<'_>| matches!(raw.value(), Json::Array(_));
         if entry.has(Term) {
             // An object with only a term and an index is a log position. One with a term and a list may wrap the
             // entries.
@@ -96,7 +96,7 @@ impl TraceReader {
             None => return Ok((None, Vec::new())),
             Some(entry @ Json::Object(_)) => return Ok(self.read_single_entry(entry)),
             Some(Json::Null) => &[],
-            Some(Json::List(items)) => &items[..],
+            Some(Json::Array(items)) => &items[..],
             Some(other) => {
                 let count = other.number().filter(|count| *count >= 0);
                 let count = count.ok_or("expected a list or its length as entries")?;

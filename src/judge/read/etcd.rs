@@ -3,20 +3,20 @@
 //! Its messages have no ids. A `recv` line repeats the message, and a reply follows its request in the same step.
 
 use super::TraceReader;
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use crate::judge::record::{Body, ReplyBody, RequestBody, RequestKind, TraceEvent, TracedMessage};
 
 /// The event of an etcd line; `None` if this is not one.
 pub fn event_of<'j>(line: &'j Json<'j>) -> Option<&'j Json<'j>> {
-    let event = line.get("event").unwrap_or(line);
-    let is_etcd = ["name", "nid", "conf"].iter().all(|key| event.get(key).is_some());
+    let event = line.member("event").unwrap_or(line);
+    let is_etcd = ["name", "nid", "conf"].iter().all(|key| event.member(key).is_some());
     if is_etcd { Some(event) } else { None }
 }
 
 impl TraceReader {
     pub(super) fn read_etcd_event(&mut self, event: &Json<'_>) -> Result<(), String> {
         let server = self.intern_name(field(event, "nid")?)?;
-        let name = field(event, "name")?.text().unwrap_or_default();
+        let name = field(event, "name")?.as_str().unwrap_or_default();
         if name == "InitState" {
             // etcd traces a message before it saves the state that the message reports, so a restart may lose that
             // state.
@@ -29,7 +29,7 @@ impl TraceReader {
             self.etcd_voters.insert(server, voters.clone());
             self.events.push(TraceEvent::Members { server, voters });
         }
-        if let Some(message) = event.get("msg") {
+        if let Some(message) = event.member("msg") {
             let from = self.intern_name(field(message, "from")?)?;
             let to = self.intern_name(field(message, "to")?)?;
             let body = read_body(message)?;
@@ -76,7 +76,7 @@ fn read_body(message: &Json<'_>) -> Result<Body, String> {
             choices: 0,
         })
     };
-    Ok(match field(message, "type")?.text().unwrap_or_default() {
+    Ok(match field(message, "type")?.as_str().unwrap_or_default() {
         "MsgVote" => request(RequestKind::Vote, Some(index), log_term, None, None),
         "MsgApp" => request(RequestKind::Append, Some(index), log_term, commit, Some(entry_count)),
         "MsgHeartbeat" => request(RequestKind::Heartbeat, None, None, commit, None),
@@ -90,5 +90,5 @@ fn read_body(message: &Json<'_>) -> Result<Body, String> {
 }
 
 fn field<'j>(object: &'j Json<'j>, key: &str) -> Result<&'j Json<'j>, String> {
-    object.get(key).ok_or_else(|| format!("this event of etcd has no field {key}"))
+    object.member(key).ok_or_else(|| format!("this event of etcd has no field {key}"))
 }

@@ -1,7 +1,7 @@
 //! Reads the outer object of a trace line: the kind of event, and the servers involved.
 
 use super::fields::{Fields, sanitize_name};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::message::Link;
 use super::reading::Part;
 use super::spellings::{EventMeaning, TraceField};
@@ -37,7 +37,7 @@ impl TraceReader {
             EventMeaning::Start => {
                 let wiped = fields.get(TraceField::Wiped).and_then(Json::flag) == Some(true);
                 let server = self.name_in(fields, TraceField::Node)?;
-                let next_apply = object.get("next_apply").and_then(Json::number);
+                let next_apply = object.member("next_apply").and_then(Json::number);
                 TraceEvent::Start { server, wiped, next_apply }
             }
             EventMeaning::Crash => {
@@ -58,9 +58,9 @@ impl TraceReader {
 
     fn read_apply(&mut self, object: &Json<'_>, fields: &Fields<'_>) -> Result<TraceEvent, String> {
         fields.require("this line", &[TraceField::Index])?;
-        let is_set = |key| object.get(key) == Some(&Json::Bool(true));
+        let is_set = |key| object.member(key) == Some(&Json::Bool(true));
         let content = if is_set("snapshot") {
-            Applied::Snapshot { covers: object.get("covers").and_then(Json::number) }
+            Applied::Snapshot { covers: object.member("covers").and_then(Json::number) }
         } else {
             let command = fields.get_nullable(TraceField::Command);
             Applied::Command(command.map(|command| self.applied_command(command)))
@@ -108,7 +108,7 @@ impl TraceReader {
             return None;
         }
         let is_event = |value: &Json<'_>| {
-            value.text().is_some_and(|word| self.field_names.event(word).is_some())
+            value.as_str().is_some_and(|word| self.field_names.event(word).is_some())
         };
         if let Some((key, _)) = object.members().iter().find(|(_, value)| is_event(value)) {
             return Some(format!("if the key is {0}, add --field {0}=raft", sanitize_name(key)));

@@ -1,6 +1,6 @@
 //! Stores the fields of one JSON object by meaning, and builds the error message for a missing field.
 
-use super::json::{Json, JsonMember};
+use super::json::{Json, JsonExt, JsonMember};
 use super::spellings::{KeyHash, TraceField};
 use crate::raft::text::{short, visible};
 
@@ -149,7 +149,7 @@ impl<'j> Fields<'j> {
         if let Some(number) = value.number() {
             return Ok(Some(number));
         }
-        let text = short(value.to_string().as_bytes());
+        let text = short(value.plain_text().as_bytes());
         Err(format!("expected a whole number up to 2^53 as {}, found {text}", field.word()))
     }
 
@@ -195,10 +195,10 @@ impl<'j> Fields<'j> {
 fn sample(value: &Json<'_>) -> String {
     match value {
         Json::Null => "null".to_owned(),
-        Json::List(items) => format!("a list of {}", items.len()),
+        Json::Array(items) => format!("a list of {}", items.len()),
         Json::Object(_) => "an object".to_owned(),
-        Json::Text(text) => short(text.as_bytes()),
-        Json::Bool(_) | Json::Integer(_) | Json::Float(_) => value.to_string(),
+        Json::Str(text) => short(text.as_bytes()),
+        Json::Bool(_) | Json::Number(_) => value.plain_text(),
     }
 }
 

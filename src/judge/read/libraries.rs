@@ -2,7 +2,7 @@
 
 use super::TraceReader;
 use super::fields::{Fields, RawField};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::message::Link;
 use super::spellings::TraceField;
 use crate::judge::record::{Index, NameId, Term};
@@ -72,7 +72,7 @@ pub fn is_pysyncobj_reply(word: &str) -> bool {
 /// The command and the term of an entry that is a list of command, index and term.
 pub fn pysyncobj_entry<'j>(item: &'j Json<'j>, index: Index) -> Option<(&'j Json<'j>, Term)> {
     match item.items() {
-        [command @ Json::Text(_), own_index, term] if own_index.number() == Some(index) => {
+        [command @ Json::Str(_), own_index, term] if own_index.number() == Some(index) => {
             Some((command, term.number()?))
         }
         _ => None,
@@ -82,7 +82,7 @@ pub fn pysyncobj_entry<'j>(item: &'j Json<'j>, index: Index) -> Option<(&'j Json
 /// The number of entries in one piece of a large entry, which `PySyncObj` sends without an entries field: 1 for the
 /// last piece, and 0 for the others.
 pub fn entries_in_piece(fields: &Fields<'_>) -> Option<i64> {
-    let step = find_unknown(fields, &["transmission"])?.value().text()?;
+    let step = find_unknown(fields, &["transmission"])?.value().as_str()?;
     if step == "finish" { Some(1) } else { Some(0) }
 }
 
@@ -107,7 +107,7 @@ pub fn openraft_reply(fields: &Fields<'_>) -> Option<OpenraftReply> {
     fields.parents.iter().chain(&fields.unknown).find_map(|raw| match raw.name() {
         "HigherVote" => Some(OpenraftReply::HigherVote),
         "PartialSuccess" => {
-            let index = raw.value().get("index").and_then(Json::number);
+            let index = raw.value().member("index").and_then(Json::number);
             Some(OpenraftReply::PartialSuccess(index.unwrap_or(OPENRAFT_EMPTY_INDEX)))
         }
         _ => None,
@@ -119,7 +119,7 @@ pub fn openraft_reply(fields: &Fields<'_>) -> Option<OpenraftReply> {
 fn is_ranked_by_node(fields: &Fields<'_>) -> bool {
     let parent = fields.known(TraceField::Term).and_then(|term| fields.parent_of(term.raw));
     parent.is_some_and(|parent| {
-        matches!(parent.name(), "leader_id" | "vote") && parent.value().get("node_id").is_some()
+        matches!(parent.name(), "leader_id" | "vote") && parent.value().member("node_id").is_some()
     })
 }
 

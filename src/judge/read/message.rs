@@ -3,7 +3,7 @@
 
 use super::TraceReader;
 use super::fields::{Fields, sanitize_name};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::libraries;
 use super::reading::Part;
 use super::spellings::{KeyScope, TraceField, TypeMeaning};
@@ -58,13 +58,14 @@ impl TraceReader {
         is_sent: bool,
     ) -> Result<TracedMessage, String> {
         // Nearly half of all lines have nothing but an id.
-        if let [(key, id @ Json::Integer(_))] = body.members()
+        if let [(key, id @ Json::Number(number))] = body.members()
+            && !number.is_f64()
             && matches!(&**key, "msg_id" | "in_reply_to")
             && !is_sent
             && !self.field_names.has_custom_names()
         {
             let Link { from, to } = link;
-            let is_reply = key == "in_reply_to";
+            let is_reply = *key == "in_reply_to";
             return Ok(TracedMessage {
                 from,
                 to,
@@ -141,10 +142,10 @@ impl TraceReader {
     /// The value of `type`, or the key that names the message, as in `{"AppendEntries": {...}}`.
     fn type_word<'j>(&self, body: &'j Json<'j>, fields: &Fields<'j>) -> Option<Cow<'j, str>> {
         if let Some(value) = fields.get(TraceField::Type) {
-            let word = value.text().or_else(|| libraries::numbered_type(value, fields));
+            let word = value.as_str().or_else(|| libraries::numbered_type(value, fields));
             return Some(match word {
                 Some(word) => Cow::Borrowed(word),
-                None => Cow::Owned(value.to_string()),
+                None => Cow::Owned(value.plain_text()),
             });
         }
         if fields.has(TraceField::ReplyTo) {
@@ -159,7 +160,7 @@ impl TraceReader {
     /// `Type`.
     fn other_type_word<'j>(&mut self, fields: &Fields<'j>) -> Option<&'j str> {
         for unknown in &fields.unknown {
-            if let Some(word) = unknown.value().text()
+            if let Some(word) = unknown.value().as_str()
                 && self.field_names.is_type(*unknown)
                 && self.classify_type(word).meaning.is_some()
             {

@@ -23,10 +23,11 @@ mod words;
 use super::recent::Recent;
 use super::record::{Index, NameId, NameTable, TraceEvent, TraceLine, TraceRecord, ValueHash};
 use super::report::Doubt;
-use crate::raft::text::visible;
+use crate::raft::text::{NUL_ERROR, visible};
+use anstream::adapter::strip_str;
 use checks::ReadingChecks;
 use fields::Fields;
-use json::Json;
+use json::{Json, JsonExt};
 use message::MessageType;
 use reading::Reading;
 use reply::VoteStyle;
@@ -244,7 +245,7 @@ impl TraceReader {
         let mut scanned = Scanned::Intact;
         while let Some(start) = rest.find('{') {
             rest = &rest[start..];
-            if let Some((object, length)) = Json::leading(rest) {
+            if let Some((object, length)) = json::leading_value(rest) {
                 scanned.combine(self.read_object(&object, depth)?);
                 rest = &rest[length..];
                 continue;
@@ -259,7 +260,7 @@ impl TraceReader {
             }
             if looks_like_json
                 && let Some((repaired, length)) = json::without_trailing_commas(rest)
-                && let Some((object, _)) = Json::leading(&repaired)
+                && let Some((object, _)) = json::leading_value(&repaired)
             {
                 scanned.combine(self.read_object(&object, depth)?);
                 rest = &rest[length..];
@@ -302,7 +303,7 @@ impl TraceReader {
     /// Reads an object of a trace, or looks for one inside it: loggers wrap their lines in JSON of their own.
     fn read_object(&mut self, object: &Json<'_>, depth: usize) -> Result<Scanned, String> {
         let fields = self.field_names.fields(KeyScope::Envelope, object);
-        if let Some(word) = fields.get(TraceField::Event).and_then(Json::text)
+        if let Some(word) = fields.get(TraceField::Event).and_then(Json::as_str)
             && !word.contains('{')
         {
             self.ms = fields.get(TraceField::Ms).and_then(|ms| ms.scaled(1.0));
@@ -313,15 +314,15 @@ impl TraceReader {
             return Err("expected `send` or `recv` as the value of `raft`".to_owned());
         }
         if let Some(event) = etcd::event_of(object) {
-            self.ms = object.get("ts").and_then(|seconds| seconds.scaled(1000.0));
+            self.ms = object.member("ts").and_then(|seconds| seconds.scaled(1000.0));
             self.read_etcd_event(event)?;
             return Ok(Scanned::Intact);
         }
         if depth == 0
-            && let Some(action) = object.get("Action").and_then(Json::text)
+            && let Some(action) = object.member("Action").and_then(Json::as_str)
             && (action == "output" || !self.unfinished.is_empty())
         {
-            return self.read_go_test_output(object.get("Output").and_then(Json::text));
+            return self.read_go_test_output(object.member("Output").and_then(Json::as_str));
         }
         if self.near_miss_advice.is_none() && self.names.is_empty() {
             self.near_miss_advice = self.near_miss_advice(object, &fields);
@@ -331,7 +332,7 @@ impl TraceReader {
             for (_, value) in object.members() {
                 match value {
                     Json::Object(_) => scanned.combine(self.read_object(value, depth + 1)?),
-                    Json::Text(text) => {
+                    Json::Str(text) => {
                         scanned.combine(self.scan(&without_colours(text), depth + 1)?);
                     }
                     _ => {}
@@ -356,7 +357,7 @@ impl TraceReader {
     }
 
     fn intern_name(&mut self, name: &Json<'_>) -> Result<NameId, String> {
-        let text = || visible(&name.to_string()).chars().take(NAME_CHARS_MAX).collect();
+        let text = || visible(&name.plain_text()).chars().take(NAME_CHARS_MAX).collect();
         let name = self.names.intern(name.digest(), text);
         name.ok_or_else(|| "a trace may name at most 65,536 servers and clients".to_owned())
     }
@@ -401,9 +402,9 @@ fn unquoted(rest: &str) -> Option<(String, usize)> {
         return None;
     }
     let quoted = format!("\"{rest}");
-    let (value, length) = Json::leading(&quoted)?;
+    let (value, length) = json::leading_value(&quoted)?;
     let length_without_added_quote = length - 1;
-    Some((value.text()?.to_owned(), length_without_added_quote))
+    Some((value.as_str()?.to_owned(), length_without_added_quote))
 }
 
 /// Whether a fragment of invalid JSON, from one opening brace to the next, looks like part of a trace line.
@@ -421,34 +422,28 @@ fn is_piece_of_trace(piece: &str) -> bool {
 fn line_error(bytes: &[u8], line: TraceLine) -> Option<String> {
     let why = match bytes {
         _ if bytes.len() > LINE_BYTES_MAX => TOO_LONG,
-        _ if line.number > 1 => return None,
-        // Byte order marks.
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => "this file is UTF-32; save it as UTF-8",
         // gzip, xz, zstd and zip.
         [0x1f, 0x8b, ..]
         | [0xfd, b'7', b'z', b'X', b'Z', ..]
         | [0x28, 0xb5, 0x2f, 0xfd, ..]
-        | [b'P', b'K', 3, 4, ..] => "this file is compressed; unpack it first",
+        | [b'P', b'K', 3, 4, ..]
+            if line.number == 1 =>
+        {
+            "this file is compressed; unpack it first"
+        }
+        _ if has_byte(bytes, 0) => NUL_ERROR,
         _ => return None,
     };
     Some(why.to_owned())
 }
 
-/// The text without the escape sequences that colour it.
+/// The text without its escape sequences, such as those that colour it.
 pub fn without_colours(text: &str) -> Cow<'_, str> {
-    // Every line passes here. Without an early exit, the compiler compares many bytes at once.
-    #[allow(clippy::needless_bitwise_bool)]
-    let has_escape = text.bytes().fold(false, |found, byte| found | (byte == 0x1b));
-    if !has_escape {
-        return text.into();
-    }
-    let mut pieces = text.split("\x1b[");
-    let mut stripped = pieces.next().unwrap_or_default().to_owned();
-    let ends_sequence = |character: char| ('@'..='~').contains(&character);
-    for piece in pieces {
-        if let Some((_, after_sequence)) = piece.split_once(ends_sequence) {
-            stripped.push_str(after_sequence);
-        }
-    }
-    stripped.into()
+    if has_byte(text.as_bytes(), 0x1b) { strip_str(text).to_string().into() } else { text.into() }
+}
+
+/// Every line passes here. Without an early exit, the compiler compares many bytes at once.
+#[allow(clippy::needless_bitwise_bool)]
+fn has_byte(bytes: &[u8], wanted: u8) -> bool {
+    bytes.iter().fold(false, |found, byte| found | (*byte == wanted))
 }

@@ -2,7 +2,7 @@
 //! plausibility, and printed under a verdict.
 
 use super::fields::{Fields, RawField, Source, sanitize_name};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::spellings::{KeyHash, TraceField, TypeMeaning};
 use crate::judge::record::{ChoiceSet, RequestKind};
 use crate::raft::text::{join_with, short};
@@ -77,7 +77,7 @@ impl Reading {
     /// Records that a string in a reply is interpreted as success or failure.
     pub fn record_answer<'j>(&mut self, fields: &Fields<'j>, raw: RawField<'j>, success: bool) {
         let text = || {
-            let value = short(raw.value().to_string().as_bytes());
+            let value = short(raw.value().plain_text().as_bytes());
             format!("{value} as {} is a {}", fields.path(raw), if success { "yes" } else { "no" })
         };
         self.record(

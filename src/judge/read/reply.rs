@@ -2,7 +2,7 @@
 
 use super::TraceReader;
 use super::fields::{Fields, Source};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::libraries::{self, OpenraftReply};
 use super::message::{Link, MessageType};
 use super::reading::Part;
@@ -49,7 +49,7 @@ impl TraceReader {
         if self.has_seen_null_success
             && let Some(answer) = fields.known(Success).and_then(|it| fields.parent_of(it.raw))
         {
-            term = answer.value().get("term").and_then(Json::number).or(term);
+            term = answer.value().member("term").and_then(Json::number).or(term);
         }
         let openraft = libraries::openraft_reply(fields);
         let success = match openraft {
@@ -147,7 +147,7 @@ impl TraceReader {
             return Some(Ok(success));
         }
         if field == Success
-            && let Some(success) = value.text().and_then(text_as_answer)
+            && let Some(success) = value.as_str().and_then(text_as_answer)
         {
             self.reading.record_answer(fields, fields.known(field)?.raw, success);
             return Some(Ok(success));
@@ -155,7 +155,7 @@ impl TraceReader {
         Some(Err(format!(
             "expected true or false as {}, found {}; name the value that means yes with --field NAME:VALUE=success",
             field.word(),
-            short(value.to_string().as_bytes())
+            short(value.plain_text().as_bytes())
         )))
     }
 
@@ -189,7 +189,7 @@ impl TraceReader {
         let mut answers = fields
             .unknown
             .iter()
-            .filter_map(|unknown| Some((*unknown, text_as_answer(unknown.value().text()?)?)));
+            .filter_map(|unknown| Some((*unknown, text_as_answer(unknown.value().as_str()?)?)));
         let (raw, success) = answers.next()?;
         if answers.next().is_some() {
             return None;

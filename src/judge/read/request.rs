@@ -2,7 +2,7 @@
 
 use super::TraceReader;
 use super::fields::{Fields, Source};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::libraries;
 use super::message::Link;
 use super::reading::Part;
@@ -181,7 +181,7 @@ impl TraceReader {
             body.index_term = fields.number(LastTerm)?;
         }
         match fields.get(Entries) {
-            Some(Json::List(_)) => (body.count, body.entries) = self.read_entries(fields)?,
+            Some(Json::Array(_)) => (body.count, body.entries) = self.read_entries(fields)?,
             other => body.count = other.and_then(Json::number).filter(|count| *count >= 0),
         }
         Ok(body)

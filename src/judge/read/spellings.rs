@@ -2,7 +2,7 @@
 //! custom names.
 
 use super::fields::{Fields, KnownField, RawField, Source, sanitize_name};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::words::{NameWords, split};
 use crate::judge::recent::LookupMap;
 use crate::judge::record::RequestKind;
@@ -212,7 +212,7 @@ struct CustomFlag {
 impl CustomFlag {
     /// Returns whether `value` is the option's value, and records that it was seen.
     fn observe(&mut self, value: &Json<'_>) -> bool {
-        let text = value.to_string();
+        let text = value.plain_text();
         let is_equal = text == self.value;
         // For a boolean field, `NAME:true` is not a typo even if the field is always false.
         let is_boolean = matches!(value, Json::Bool(_)) && self.value.parse::<bool>().is_ok();

@@ -6,7 +6,7 @@
 //! similar numbers.
 
 use super::fields::{Fields, RawField, Source};
-use super::json::Json;
+use super::json::{Json, JsonExt};
 use super::spellings::{FieldNames, TraceField};
 
 /// Only the beginning of a long name is split.
@@ -226,7 +226,7 @@ impl Pattern {
             return false;
         }
         match field {
-            TraceField::Entries => matches!(value, Json::List(_)),
+            TraceField::Entries => matches!(value, Json::Array(_)),
             _ => matches!(value, Json::Null) || value.number().is_some(),
         }
     }
@@ -311,7 +311,9 @@ impl FieldNames {
             match unknown.value() {
                 Json::Bool(_) => flags.push(*unknown),
                 // Exclude names such as `VotedFor` and `VoteCount`, which hold a server or a count.
-                Json::Integer(_) if words.last & (UNRELATED | ID | NODE) == 0 => {
+                Json::Number(number)
+                    if !number.is_f64() && words.last & (UNRELATED | ID | NODE) == 0 =>
+                {
                     numbers.push(*unknown);
                 }
                 _ => {}
