@@ -123,9 +123,11 @@ fn a_disk_flaw_is_found_but_not_saved_as_a_play() {
     assert_eq!(ran.code, 1, "{}", ran.out);
     assert!(ran.out.contains("recovery-exact"), "{}", ran.out);
     assert!(ran.out.contains("not saved: a play cannot describe a flawed disk"), "{}", ran.out);
+    assert!(ran.out.contains(" --flaw sync-lies --out="), "{}", ran.out);
     // On Windows, the folder ends in a backslash, and has quotes only if it needs them.
-    let quote = if cfg!(unix) { "'" } else { "" };
-    assert!(ran.out.contains(&format!(" --flaw sync-lies --out={quote}")), "{}", ran.out);
+    if cfg!(unix) {
+        assert!(ran.out.contains(&format!("--out={}\n", folder.path_string(""))), "{}", ran.out);
+    }
 }
 
 #[cfg(unix)]

@@ -34,7 +34,7 @@ fn a_box_on_a_slide_is_as_wide_as_its_text_in_arial() {
 #[test]
 fn every_shell_reads_a_quoted_word_as_it_was() {
     use granary::session::saved::saving::in_shell_quotes;
-    let pieces = ["\\", "'", "\"", "n", " $i", ""];
+    let pieces = ["\\", "'", "\"", "n", " $i", "^é!", ""];
     let mut texts = vec![String::new()];
     for _ in 0..4 {
         texts =

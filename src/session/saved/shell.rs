@@ -13,24 +13,16 @@ const POWERSHELL_SINGLE_QUOTES: [char; 5] = ['\'', '‘', '’', '‚', '‛'];
 /// if they are escaped; later versions escape them automatically. No literal suits both, so this checks at run time.
 const ESCAPE_DOUBLE_QUOTES: &str = r#"-replace '(\\*)"',('$1$1\"','$0')[$PSNativeCommandArgumentPassing -in 'Windows','Standard']"#;
 
-/// Quotes any text as one word of this system's shell.
+/// Quotes any text as one word of this system's shell. On Unix, a plain word gets no quotes.
 pub fn in_shell_quotes(text: &str) -> String {
-    if IS_WINDOWS { in_windows_quotes(text) } else { in_unix_quotes(text) }
-}
-
-/// Single-quotes a text. Only fish treats `\\` and `\'` as escapes there, so such backslashes go outside the quotes.
-fn in_unix_quotes(text: &str) -> String {
-    let mut word = String::from("'");
-    let mut characters = text.chars().peekable();
-    while let Some(character) = characters.next() {
-        match (character, characters.peek()) {
-            ('\'', _) | ('\\', None | Some('\\' | '\'')) => {
-                word.extend(['\'', '\\', character, '\'']);
-            }
-            _ => word.push(character),
-        }
+    if IS_WINDOWS {
+        return in_windows_quotes(text);
     }
-    word + "'"
+    shlex::Quoter::new()
+        .allow_nul(true)
+        .quote(text)
+        .expect("only a NUL can be refused")
+        .into_owned()
 }
 
 /// A file name as a shell word that no program mistakes for an option, quoted only if necessary.

@@ -38,14 +38,13 @@ fn run_to_its_end(play: &Play) -> (Run, Verdict) {
 /// The statements inside a replay command.
 #[cfg(unix)]
 fn unquoted(line: &str) -> String {
-    let Some(word) = line.strip_prefix("granary-tui --do '") else {
+    let Some(word) = line.strip_prefix("granary-tui --do ") else {
         assert_eq!(line, "granary-tui");
         return String::new();
     };
-    let word = word.strip_suffix('\'').expect("one quoted word");
-    let text = word.replace(r"'\\'", "\\").replace(r"'\''", "\u{0}");
-    assert!(!text.contains('\''), "{line}");
-    text.replace('\u{0}', "'")
+    let words = shlex::split(word).expect("all quotes are closed");
+    let [text] = words.try_into().expect("there is one word");
+    text
 }
 
 /// The statements inside a replay command. `cli::windows` tries the quotes in real shells.
@@ -347,8 +346,9 @@ fn a_replay_command_is_neither_long_nor_has_control_characters() {
 #[cfg(unix)]
 #[test]
 fn shell_quoting_makes_one_argument() {
-    assert_eq!(in_shell_quotes("a $i \"b\" !c\\"), r#"'a $i "b" !c'\\''"#);
-    assert_eq!(in_shell_quotes("it's"), r"'it'\''s'");
+    assert_eq!(in_shell_quotes("a $i \"b\" !c\\"), r#"'a $i "b" !c'"\\""#);
+    assert_eq!(in_shell_quotes("it's"), r#""it's""#);
+    assert_eq!(in_shell_quotes("leader"), "leader");
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
     let end = pty.end();
     assert_eq!(end.code, 0);
     let line = printed(&end.written);
-    assert!(line.starts_with("granary-tui --do '"), "{line}");
+    assert!(line.starts_with("granary-tui --do \""), "{line}");
     // It is wider than the terminal, so it is broken between two statements.
     assert_eq!(line.lines().count(), 2, "{line}");
     let again = in_a_shell(&format!("{line} --print --size 80x24"));
