@@ -184,8 +184,7 @@ pub fn command() -> Command {
 
 /// Parses a command line, including the program's name. If it asks for help or is invalid, prints the response and returns
 /// the exit code as the error.
-pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
-    let mut args: Vec<_> = args.collect();
+pub fn parse(mut args: Vec<OsString>) -> Result<Cli, u8> {
     if let Err(message) = join_play_names(&mut args) {
         output::print_error(&format!("{message}. `granary-tui lessons` lists what you can open"));
         return Err(USAGE_ERROR);

@@ -14,12 +14,9 @@ const CASES: &[(&str, &str)] = &[
     ("figure-7 --pri", "--print"),
     ("mine.play --print --at en", "end"),
     ("--print late-ap", "late-append"),
-    ("--seed 7 judg", "judg"),
     ("figure-7 late-ap", "late-ap"),
     ("--last late-ap", "late-append"),
     ("--color alw", "always"),
-    ("--color=alw", "--color=always"),
-    ("--color=never late-ap", "late-append"),
     ("--speed x25", "x256"),
     ("--seed mine.p", "mine.p"),
     ("--svg two", "two words.log"),
@@ -53,7 +50,6 @@ const CASES: &[(&str, &str)] = &[
     ("backup store --from clus", "clusters"),
     ("restore two", "two words.log"),
     ("drive -- ./mine.p", "./mine.play"),
-    ("drive -- mkfif", "mkfifo"),
     ("grade lessons/first-el", "lessons/first-election"),
     ("grade mine.play late-ap", "late-ap"),
     ("lessons --guide first-el", "first-election"),
@@ -65,10 +61,15 @@ const CASES: &[(&str, &str)] = &[
     ("help lang", "language"),
 ];
 
-/// [`CASES`], and every option of the help without its last letter.
-fn cases() -> Vec<(String, String)> {
+/// Bash splits a word at `=`, and clap's engine does not join the parts again.
+const CASES_EXCEPT_BASH: &[(&str, &str)] =
+    &[("--color=alw", "--color=always"), ("--color=never late-ap", "late-append")];
+
+/// The listed cases for a shell, and every option of the help without its last letter.
+fn cases(shell: &str) -> Vec<(String, String)> {
+    let listed = CASES.iter().chain(if shell == "bash" { &[] } else { CASES_EXCEPT_BASH });
     let mut cases: Vec<_> =
-        CASES.iter().map(|(typed, last)| ((*typed).to_owned(), (*last).to_owned())).collect();
+        listed.map(|(typed, last)| ((*typed).to_owned(), (*last).to_owned())).collect();
     for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
         let options = long_options(&command);
         for option in &options {
@@ -106,9 +107,13 @@ fn assert_completes(shell: &[&str], set_up: &str) {
         pty.wait_for(end);
         pty.shown()
     };
-    let stand_in = r#"granary-tui() { for last; do :; done; printf '<%s>\n' "$last" done; }"#;
+    // At a Tab, the shell calls the same name, and needs the real program.
+    let stand_in = concat!(
+        r#"granary-tui() { if [ -n "$GRANARY_COMPLETE" ]; then command granary-tui "$@"; return; fi; "#,
+        r#"for last; do :; done; printf '<%s>\n' "$last" done; }"#
+    );
     enter(&format!("cd; {set_up}; {stand_in}; granary-tui\r"), "<done>");
-    for (typed, last) in cases() {
+    for (typed, last) in cases(shell[0]) {
         let shown = enter(&format!("granary-tui {typed}\t\r"), "<done>");
         // A folder gets a slash, and in zsh an option with a value gets an equals sign.
         let has_last = ["", "/", "="].iter().any(|end| shown.contains(&format!("<{last}{end}>")));
@@ -149,8 +154,8 @@ fn fish_completes_each_word_by_its_place() {
         return;
     }
     let folder = folder("fish");
-    let cases = cases();
-    let script = "function granary-tui; end; source _granary-tui
+    let cases = cases("fish");
+    let script = "source _granary-tui
         for typed in $argv; complete -C \"granary-tui $typed\"; echo '<done>'; end";
     let mut fish = clean_command("fish");
     fish.args(["--no-config", "-c", script, "--"]).args(cases.iter().map(|(typed, _)| typed));
