@@ -1,6 +1,7 @@
 //! Child processes: pipes that never block, limits on all that a child can send, and cleanup of its descendants.
 
 use granary::judge::LINE_BYTES_MAX;
+use granary::tui::ProcessIds;
 use rustix::event::{PollFd, PollFlags};
 use rustix::io::ioctl_fionbio;
 use rustix::process::{
@@ -240,18 +241,7 @@ impl Drop for Watchdog {
 /// This program's child processes; none on a system without `/proc`.
 fn child_pids() -> Vec<Pid> {
     let Ok(entries) = std::fs::read_dir("/proc") else { return Vec::new() };
-    entries.flatten().filter_map(|entry| pid_if_child(&entry.path())).collect()
-}
-
-/// The id of the process that a folder in `/proc` describes, if it is a child of this program.
-fn pid_if_child(folder: &Path) -> Option<Pid> {
-    // The file begins with the id, the name in brackets, the state, and the parent's id.
-    let stat = std::fs::read_to_string(folder.join("stat")).ok()?;
-    let (_, after_name) = stat.rsplit_once(')')?;
-    let parent_id: u32 = after_name.split_whitespace().nth(1)?.parse().ok()?;
-    if parent_id != process::id() {
-        return None;
-    }
-    let (id, _) = stat.split_once(' ')?;
-    Pid::from_raw(id.parse().ok()?)
+    let is_child = |id: &i32| ProcessIds::read(id).is_some_and(|ids| ids.parent == process::id());
+    let ids = entries.flatten().filter_map(|entry| entry.file_name().to_str()?.parse().ok());
+    ids.filter(is_child).filter_map(Pid::from_raw).collect()
 }

@@ -3,6 +3,7 @@
 use super::Notice;
 use crate::tui::frontends::terminal::clipboard::{pipe_into, wait_briefly};
 use crate::tui::frontends::terminal::environment::is_set;
+use crate::tui::frontends::terminal::process_ids::ProcessIds;
 use crate::tui::toolkit::terminal_info::TerminalInfo;
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
@@ -13,8 +14,7 @@ use rustix::termios::{
 };
 use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
-use std::fmt::Display;
-use std::fs::{self, DirBuilder, File};
+use std::fs::{DirBuilder, File};
 use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -220,29 +220,12 @@ pub fn stop_the_job() {
 /// This is the kernel's test for an orphaned process group: is there a parent in the same session, but in another group? If
 /// that cannot be determined, the answer is yes.
 pub fn has_a_shell_that_waits() -> bool {
-    let Some(this_process) = ProcessIds::read(&"self") else {
+    let Some(this_process) = ProcessIds::read("self") else {
         // Without `/proc`, as on macOS, only one case is certain: a session's leader has no parent in its session.
         return getsid(None) != Ok(getpid());
     };
-    let read_parent = |process: &ProcessIds| ProcessIds::read(&process.parent);
+    let read_parent = |process: &ProcessIds| ProcessIds::read(process.parent);
     std::iter::successors(read_parent(&this_process), read_parent)
         .take_while(|ancestor| ancestor.session == this_process.session)
         .any(|ancestor| ancestor.group != this_process.group)
-}
-
-struct ProcessIds {
-    parent: u32,
-    group: u32,
-    session: u32,
-}
-
-impl ProcessIds {
-    /// Reads Linux's `/proc/PID/stat`, where the ids come after the name in parentheses and the state.
-    fn read(process: &dyn Display) -> Option<Self> {
-        let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
-        let (_, after_name) = stat.rsplit_once(')')?;
-        let mut fields = after_name.split_whitespace().skip(1);
-        let mut next_id = || fields.next()?.parse().ok();
-        Some(Self { parent: next_id()?, group: next_id()?, session: next_id()? })
-    }
 }
