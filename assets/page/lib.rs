@@ -1,11 +1,11 @@
 //! WebAssembly module that `page.js` loads: its exports, and the functions that it imports from the page.
 //!
-//! Strings are passed through the module's memory. The window's behaviour in a page is in [`granary::tui::browser`].
+//! Strings are passed through the module's memory. The window's behaviour in a page is in [`granary::tui::frontends::browser`].
 
-use granary::tui::browser::trace::{self, DroppedTrace, TracePage};
-use granary::tui::browser::{Browser, PageOptions, WebPage, open};
-use granary::tui::svg::{DefaultColors, indexed_colors};
-use granary::tui::window::Window;
+use granary::tui::frontends::browser::trace::{self, DroppedTrace, TracePage};
+use granary::tui::frontends::browser::{Browser, PageOptions, WebPage, open};
+use granary::tui::frontends::window::Window;
+use granary::tui::toolkit::svg::{DefaultColors, indexed_colors};
 use std::cell::RefCell;
 use std::time::Duration;
 

@@ -5,9 +5,6 @@
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::hash::*;
-
 /// Folds a sequence of 64-bit words into a hash.
 pub trait Mixer {
     /// Mixes in one more word.

@@ -24,7 +24,6 @@ pub mod hash;
 pub mod ids;
 pub mod log;
 pub mod node;
-mod old_names;
 pub mod rng;
 pub mod server;
 pub mod snapshot;

@@ -15,9 +15,6 @@ use crate::sim::search::wanted::ConditionGoal;
 use crate::sim::search::{BreadthFirstSearch, CHANGES, Moves, SearchStatus};
 use std::fmt;
 
-#[doc(hidden)]
-pub use crate::session::old_names::finding::*;
-
 /// The default budget of states.
 pub const STATES: usize = 200_000;
 /// How many states are searched before a student's claim that a task is impossible is accepted.

@@ -66,7 +66,6 @@ pub(crate) mod milestones;
 #[doc(hidden)]
 pub mod moments;
 pub(crate) mod next_message;
-pub(crate) mod old_names;
 #[doc(hidden)]
 pub mod opening;
 mod player;
@@ -95,6 +94,3 @@ pub use finding::SearchResult;
 pub use opening::{At, OpenError};
 pub use simulation::{OpenPlay, Simulation, StatementOutcome};
 pub use story::narration::{NextText, Page, Texts};
-
-#[doc(hidden)]
-pub use crate::session::old_names::top::*;

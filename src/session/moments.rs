@@ -16,9 +16,6 @@ use crate::sim::history::{BranchId, History, Moment, Remark, ReturnMark, TravelE
 use crate::sim::play::verbs::instruction_text;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::session::old_names::moments::*;
-
 /// How many upcoming actions [`Simulation::known_next_actions`] lists.
 const LISTED_ACTIONS_MAX: usize = 4;
 

@@ -18,9 +18,6 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::session::old_names::opening::*;
-
 /// Steps between two checks of the remaining budget.
 pub(super) const SLICE_STEPS: usize = 64;
 /// Steps between two checks of memory.

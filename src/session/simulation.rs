@@ -33,9 +33,6 @@ use crate::sim::play::statement::{Instruction, Play, Statement};
 use crate::sim::play::{Source, parse_line, parse_line_from};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::session::old_names::simulation::*;
-
 /// Everything that a window shows and does, without a screen.
 #[derive(Clone, Debug)]
 pub struct Simulation {
@@ -157,7 +154,7 @@ impl Simulation {
         self.story.play().map(|play| (play, self.story.position()))
     }
 
-    pub(crate) fn narrator(&self) -> Narrator<'_> {
+    pub fn narrator(&self) -> Narrator<'_> {
         Narrator::new(&self.story, &self.history, &self.player)
     }
 
@@ -178,7 +175,7 @@ impl Simulation {
 
     /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
     /// on their own, for example by enabling election timers.
-    pub(crate) fn queue_action(&mut self, action: Action) {
+    pub fn queue_action(&mut self, action: Action) {
         let has_woken_servers = self.prepare_user_action();
         self.player.queue_action(action, has_woken_servers);
     }
@@ -225,7 +222,7 @@ impl Simulation {
 
     /// Queues ticks of the running clock, unless other work is pending. Consecutive ones are undone together. If the
     /// user has gone back in time, replays one recorded tick instead.
-    pub(crate) fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
+    pub fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
         if self.is_busy() {
             return Ok(());
         }
@@ -238,7 +235,7 @@ impl Simulation {
     }
 
     /// Queues the next statement of the open play. Returns whether there is one that can run without the student.
-    pub(crate) fn queue_next_statement(&mut self) -> bool {
+    pub fn queue_next_statement(&mut self) -> bool {
         let next = self.story.next_statement(self.view().rules()).map(|(index, _)| index);
         let Some(index) = next.filter(|index| !waits_for_student(self.story.statements(), *index))
         else {

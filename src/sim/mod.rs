@@ -7,6 +7,5 @@ pub mod explain;
 pub mod follow;
 pub mod fuzz;
 pub mod history;
-mod old_names;
 pub mod play;
 pub mod search;

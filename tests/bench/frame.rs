@@ -12,10 +12,12 @@ use granary::cluster::Setup;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{LessonProgress, Simulation};
-use granary::tui::input::{Input, Key};
-use granary::tui::print::{frame, write_changes};
-use granary::tui::update::{App, ExportError};
-use granary::tui::window::{Device, Window};
+use granary::tui::app::frame::frame;
+use granary::tui::app::handlers::export::ExportError;
+use granary::tui::frontends::window::{Device, Window};
+use granary::tui::state::App;
+use granary::tui::toolkit::input::{Input, Key};
+use granary::tui::toolkit::print::write_changes;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::hint::black_box;
@@ -64,7 +66,7 @@ fn app(entries: u64) -> App {
     let name = "bench".to_owned();
     let mut app = App::new(Simulation::open(OpenPlay::new(name, play)));
     frame(&mut app, SIZE);
-    while app.simulation.next_of_play().is_some() {
+    while app.simulation.narrator().next_statement().is_some() {
         app.update(&Input::Key(Key::char('.')));
         while app.has_work() {
             app.work(usize::MAX);

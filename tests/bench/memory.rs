@@ -40,7 +40,9 @@ fn main() {
 /// Runs the clock up to tick `end`. Returns whether memory filled up first.
 fn run_to(simulation: &mut Simulation, end: u64) -> bool {
     while simulation.view().now().0 < end {
-        simulation.pass_ticks(BATCH.min(end - simulation.view().now().0)).expect("time passes");
+        simulation
+            .queue_auto_ticks(BATCH.min(end - simulation.view().now().0))
+            .expect("time passes");
         while simulation.is_busy() {
             simulation.work(SLICE_STEPS);
             if simulation.stop_if_full().is_some() {

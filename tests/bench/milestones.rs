@@ -7,9 +7,9 @@ mod figures;
 use figures::{cpu_seconds, report};
 use granary::cluster::Setup;
 use granary::session::Simulation;
-use granary::tui::input::{Input, Key};
-use granary::tui::print::frame;
-use granary::tui::update::App;
+use granary::tui::app::frame::frame;
+use granary::tui::state::App;
+use granary::tui::toolkit::input::{Input, Key};
 use std::hint::black_box;
 
 const CONFLICT: &str =

@@ -78,9 +78,11 @@ fn an_old_saved_run_keeps_its_behaviour_when_it_is_copied_from_a_web_page() {
 fn a_session_resumes_in_all_encodings_and_with_trailing_spaces_added_or_removed() {
     let play = parse_play("cluster 3\n\ntick 7\n\ntick 2\n").expect("it is a play");
     let mut simulation = Simulation::open(OpenPlay::new("", play));
-    simulation.begin_next_of_play();
+    simulation.queue_next_statement();
     simulation.run_until_idle();
-    let Some(FileChange::Whole(session)) = simulation.write_down() else { panic!("it is new") };
+    let Some(FileChange::Whole(session)) = simulation.take_file_change() else {
+        panic!("it is new")
+    };
     let resumed = output_for_all_encodings(&["--print"], &session);
     assert!(resumed.contains("tick    7"), "{resumed}");
     for edited in [session.replace('\n', "  \n"), session.replace(" \n", "\n")] {

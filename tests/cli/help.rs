@@ -7,8 +7,8 @@ use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
 use granary::play::parse_play;
 use granary::session::{BUDGET, NoObserver, SHIPPED, Verdict, run_play};
-use granary::tui::keymap::BINDINGS;
-use granary::tui::search_help;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::frontends::printed_help::search_help;
 use std::collections::BTreeSet;
 
 const COLUMNS_MAX: usize = 80;

@@ -4,7 +4,7 @@ use crate::support::cli::{Folder, commands_below, help_of, long_options, read_pa
 use crate::support::environment::clean_command;
 use crate::support::left_out::is_installed;
 use crate::support::process::OutputOrTimeout;
-use granary::tui::keymap::BINDINGS;
+use granary::tui::app::bindings::BINDINGS;
 
 fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")

@@ -2,7 +2,7 @@
 
 use crate::cli::readme::{assert_block, code_in};
 use crate::support::cli::{Folder, read_package_file, run};
-use granary::tui::manual::{Block, PAGES, TOPICS, blocks};
+use granary::tui::features::help::search::manual::{Block, PAGES, blocks};
 use std::path::Path;
 
 /// A page with more lines than this has a table of contents.
@@ -107,12 +107,6 @@ fn every_released_topic_prints_its_own_page() {
             "{command}"
         );
     }
-}
-
-#[test]
-fn the_released_list_of_pages_keeps_its_order() {
-    let names = "learn window testing search your-raft servers commands formats inside upgrading";
-    assert_eq!(TOPICS.map(|(name, _)| name).join(" "), names);
 }
 
 /// The lines of the first code block below a heading.

@@ -5,8 +5,8 @@ use crate::support::golden::difference;
 use crate::support::play_files::manual_topics;
 use crate::support::window::TestWindow;
 use granary::session::{CHALLENGES, LESSONS};
-use granary::tui::keymap::legend::LEGEND_TITLE;
-use granary::tui::keymap::{HelpLine, help};
+use granary::tui::features::help::key_list::{HelpLine, help};
+use granary::tui::features::help::legend::LEGEND_TITLE;
 use std::path::Path;
 use std::sync::Mutex;
 

@@ -4,7 +4,7 @@ use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, run, run_with};
 use crate::support::lines;
 use crate::support::process::OutputOrTimeout;
 use granary::play::statement::TEXT_BYTES_MAX;
-use granary::tui::pace::SPEEDS;
+use granary::tui::toolkit::pace::SPEEDS;
 
 #[test]
 fn invalid_arguments_are_refused_with_a_reason_and_no_output() {

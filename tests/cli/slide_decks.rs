@@ -7,8 +7,8 @@ use crate::support::window::scenarios::{CONFLICT, after, chaos};
 use crate::support::window::sessions::write_session;
 use granary::play::Instruction;
 use granary::session::all_shipped;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 use std::fs;
 
 #[derive(Debug)]

@@ -2,7 +2,7 @@
 
 use crate::support::cli::{Folder, PASSING_PLAY, program, run, run_command};
 use granary::session::CHALLENGES;
-use granary::tui::manual::PAGES;
+use granary::tui::features::help::search::manual::PAGES;
 
 fn run_line(line: &str) -> crate::support::cli::RunOutput {
     run(&line.split(' ').collect::<Vec<_>>())

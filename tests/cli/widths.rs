@@ -1,7 +1,7 @@
 //! Printed tables stay aligned in any script.
 
 use crate::support::cli::{Folder, run};
-use granary::tui::pen::columns;
+use granary::tui::toolkit::pen::columns;
 
 /// Names, with the columns that a terminal gives them.
 const NAMES: [(&str, u16); 7] = [

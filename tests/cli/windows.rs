@@ -6,7 +6,7 @@ use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::shell::{run_in, shell};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
-use granary::tui::terminal::files;
+use granary::tui::frontends::terminal::files;
 use std::fs;
 use std::process::Command;
 

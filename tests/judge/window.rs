@@ -5,8 +5,8 @@ use super::script::{Script, append, granted, no, vote, yes};
 use crate::support::cli::{Folder, run};
 use granary::judge::replay::TraceReplay;
 use granary::session::saved::saving::shell_word;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::trace::TraceWindow;
+use granary::tui::frontends::trace::TraceWindow;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 use ratatui::layout::Rect;
 use serde_json::json;
 use std::path::Path;
@@ -238,7 +238,9 @@ fn a_key_with_alt_leaves_a_typed_line_number_alone() {
 
 #[test]
 fn in_a_window_that_is_too_small_only_the_keys_that_leave_it_work() {
-    use granary::tui::trace::TraceLoopRequest::{Nothing, Quit, Suspend};
+    use granary::tui::frontends::trace::TraceLoopRequest::Nothing;
+    use granary::tui::frontends::trace::TraceLoopRequest::Quit;
+    use granary::tui::frontends::trace::TraceLoopRequest::Suspend;
     let mut window = window(&truncating());
     let before = after(&mut window, "");
     let area = Rect::new(0, 0, 49, 24);

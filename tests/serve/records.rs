@@ -88,8 +88,8 @@ fn a_run_that_is_larger_than_memory_drops_its_oldest_steps() {
         recording.simulation("granary", memory, None)
     };
     let (whole, end) = (open(1 << 30), open(3 << 20));
-    assert_eq!(whole.dropped_steps(), None);
-    assert!(end.dropped_steps().is_some());
+    assert_eq!(whole.dropped_steps_notice(), None);
+    assert!(end.dropped_steps_notice().is_some());
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     cluster.stop();
     let mut simulation = Simulation::new(Setup::default());
     simulation.join_servers(&cluster.data_dir().to_string_lossy());
-    let Some(FileChange::Whole(text)) = simulation.write_down() else {
+    let Some(FileChange::Whole(text)) = simulation.take_file_change() else {
         panic!("nothing is written")
     };
     let file = cluster.folder(1).join("written.play");

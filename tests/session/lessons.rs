@@ -14,7 +14,7 @@ use granary::session::{
     BUDGET, CHALLENGES, CourseProgress, LESSONS, LessonProgress, NoObserver, SHIPPED, ShippedPlay,
     Texts, Verdict, run_play,
 };
-use granary::tui::terminal::course::CourseFile;
+use granary::tui::frontends::terminal::course::CourseFile;
 use std::collections::BTreeSet;
 use std::fs;
 use std::mem::discriminant;

@@ -27,7 +27,7 @@ impl Goal for AnyViolation {
         !checker.is_safe()
     }
 
-    fn difference(&self, _: &Checker) -> u64 {
+    fn memory_hash(&self, _: &Checker) -> u64 {
         0
     }
 }
@@ -154,7 +154,7 @@ fn assert_safe_near_the_start(setup: Setup, moves: &Moves) {
     let alike = NodeSet::first(setup.nodes);
     for setup in with_and_without_pipelining(setup) {
         let walk = walk(setup, moves.clone(), alike, states);
-        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.path_to_goal());
         assert!(walk.deepest() >= depth, "{} moves", walk.deepest());
     }
 }
@@ -196,7 +196,7 @@ fn two_changes_at_once_can_give_two_majorities() {
     let rules = Rules::ALL.with(RuleName::OneChangeAtATime, false);
     let walk = walk(setup(3, rules), moves.with(MoveKind::Add, 2), NodeSet::first(3), 200_000);
     assert_eq!(walk.status(), SearchStatus::Found);
-    assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::QuorumsOverlap, 7));
+    assert_eq!((first_broken(&walk), walk.path_to_goal().len()), (Invariant::QuorumsOverlap, 7));
 }
 
 /// A rule, the first invariant violated without it, and the length of the shortest path to that, with and without
@@ -221,7 +221,7 @@ fn each_broken_rule_is_found_at_its_known_depth() {
             let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
             assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
             let broken = first_broken(&walk);
-            assert_eq!((broken, walk.way().len()), (*invariant, *depth), "{rule}");
+            assert_eq!((broken, walk.path_to_goal().len()), (*invariant, *depth), "{rule}");
         }
     }
 }
@@ -241,10 +241,10 @@ fn search_and_report(name: &str, setup: Setup, moves: &Moves) {
             "{name}, pipeline {setting}: {:?}, {} states, {} moves, every way of up to {}",
             walk.status(),
             walk.states(),
-            walk.made(),
+            walk.moves_made(),
             walk.depth()
         );
-        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.path_to_goal());
     }
 }
 
@@ -302,7 +302,7 @@ fn figure_8_violates_commit_quorum_if_old_terms_commit_by_counting() {
     let moves = moves(4, 3, 8).with(MoveKind::Submit, 0);
     let walk = walk(figure_8(broken), moves, NodeSet::first(5), 400_000);
     assert_eq!(walk.status(), SearchStatus::Found);
-    assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::CommitQuorum, 11));
+    assert_eq!((first_broken(&walk), walk.path_to_goal().len()), (Invariant::CommitQuorum, 11));
 }
 
 /// The first invariant that the found path violates.
@@ -310,7 +310,7 @@ fn first_broken(walk: &BreadthFirstSearch<AnyViolation>) -> Invariant {
     let mut cluster = walk.start().clone();
     let mut checker = Checker::new(cluster.view());
     let mut happened = granary::cluster::EventBuffer::default();
-    for made in walk.way() {
+    for made in walk.path_to_goal() {
         let action = made.action(cluster.view());
         cluster.act(&action, &mut happened).expect("the way can be gone");
         checker.observe(&happened.events, cluster.view());

@@ -145,11 +145,11 @@ fn a_rules_play_shows_only_the_notes_for_the_rules_in_force() {
         let mut simulation = Simulation::open(OpenPlay::new(name, play));
         let mut seen = Vec::new();
         let mut guard = LoopGuard::new("the end of the play");
-        while simulation.begin_next_of_play() {
+        while simulation.queue_next_statement() {
             guard.count();
             let said = simulation.run_until_idle();
             assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
-            seen.extend(simulation.note().map(str::to_owned));
+            seen.extend(simulation.page_text().map(str::to_owned));
         }
         let Some(Instruction::Note(note)) = last(half) else {
             panic!("each half has a note of its own");

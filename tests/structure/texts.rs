@@ -114,11 +114,11 @@ fn faults(play: Play) -> Vec<String> {
     }
     let mut simulation = Simulation::open(OpenPlay::new("", play));
     let mut guard = LoopGuard::new("the end of the play");
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         guard.count();
         simulation.run_until_idle();
         let Some((_, statements_done)) = simulation.play() else { break };
-        let Some(text) = simulation.text_at(statements_done - 1) else { continue };
+        let Some(text) = simulation.narrator().text_at(statements_done - 1) else { continue };
         let line = statements[statements_done - 1].place.line;
         let of_text = faults_of_text(text, simulation.view());
         faults.extend(of_text.iter().map(|fault| format!("{line}: {fault}")));

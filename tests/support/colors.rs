@@ -1,6 +1,6 @@
 //! The colours in which real terminals show a cell, and their contrast.
 
-use granary::tui::svg::indexed_colors;
+use granary::tui::toolkit::svg::indexed_colors;
 use ratatui::style::{Color, Modifier, Style};
 use std::sync::LazyLock;
 

@@ -13,13 +13,13 @@ use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::saved::saving::play_text;
 use granary::session::{BUDGET, NoObserver, Verdict, run_play};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 /// Four servers with `majority` off, so that each half can elect its own leader in term 1.
 const TWO_LEADERS: &str = "cluster 4\nset election off\nbreak majority\n";
 
 fn overlay(window: &TestWindow) -> Option<Pane> {
-    window.app.ui.top()
+    window.app.ui.top_pane()
 }
 
 fn violated(window: &TestWindow) -> Vec<Invariant> {
@@ -272,7 +272,7 @@ fn every_rule_opens_its_play_and_u_goes_back() {
         assert!(window.app.simulation.play().is_none());
         assert_eq!(window.app.simulation.history().here(), here);
     }
-    assert_eq!(window.app.ui.focused(), Pane::Logs);
+    assert_eq!(window.app.ui.focused_pane(), Pane::Logs);
 }
 
 #[test]
@@ -299,7 +299,7 @@ fn the_header_says_that_an_invariant_is_broken_and_still_names_the_leaders() {
     let mut guard = LoopGuard::new("the text");
     while !window.shown().contains("s1 s5 lead term 2") {
         guard.count();
-        assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
+        assert!(window.app.simulation.narrator().next_statement().is_some(), "{}", window.shown());
         window.keys("PgDn");
     }
     window.sees("1 rule off  VIOLATED quorums-overlap");
@@ -351,7 +351,7 @@ fn after_an_alarm_the_statement_key_finishes_the_statement() {
     let mut guard = LoopGuard::new("the violation");
     while !window.shown().contains("✗ VIOLATED") {
         guard.count();
-        assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
+        assert!(window.app.simulation.narrator().next_statement().is_some(), "{}", window.shown());
         window.keys(".");
     }
     window.keys(".");

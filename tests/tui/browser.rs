@@ -6,9 +6,9 @@ use crate::support::effort::short_or_long;
 use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
-use granary::tui::browser::{Browser, PageOptions, WebPage, open};
-use granary::tui::svg::DefaultColors;
-use granary::tui::window::Window;
+use granary::tui::frontends::browser::{Browser, PageOptions, WebPage, open};
+use granary::tui::frontends::window::Window;
+use granary::tui::toolkit::svg::DefaultColors;
 use serde_json::json;
 use std::cell::RefCell;
 use std::fs;
@@ -245,20 +245,21 @@ fn the_steps_to_each_text_are_animated() {
     let mut tab = Tab::open("figure-8");
     tab.press(&[PGDN]);
     let mut guard = LoopGuard::new("the end of the play");
-    while tab.window.app.simulation.next_of_play().is_some() {
+    while tab.window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         tab.page.0.borrow_mut().now += 3_000_000;
-        let (steps, texts) =
-            (tab.window.app.simulation.steps_to_text(), tab.window.app.simulation.texts());
+        let texts = tab.window.app.simulation.text_counts();
+        let before = tab.window.app.simulation.history().here();
         let mut wait = tab.window.take_turn(PGDN.as_bytes());
-        let is_seen = tab.window.app.simulation.shows_way();
-        assert!(steps < 5 || is_seen, "{steps} steps after {texts:?}");
+        let is_seen = tab.window.app.simulation.narrator().is_playing_to_text();
         let mut guard = LoopGuard::new("the page to go idle");
         while let Some(micros) = wait {
             guard.count();
             tab.page.0.borrow_mut().now += micros;
             wait = tab.window.take_turn(b"");
         }
+        let steps = tab.window.app.simulation.history().here().steps.saturating_sub(before.steps);
+        assert!(steps < 5 || is_seen, "{steps} steps after {texts:?}");
     }
 }
 
@@ -344,7 +345,7 @@ fn practice_results_are_merged_with_those_of_other_tabs_and_survive_a_reload() {
     let question =
         (0..9).find_map(|_| match tab.press(&[PGDN, "", ""]).window.app.simulation.page() {
             Some(granary::session::Page::Question(index)) => {
-                tab.window.app.simulation.question(index).cloned()
+                tab.window.app.simulation.quiz().question(index).cloned()
             }
             _ => None,
         });
@@ -496,7 +497,7 @@ fn a_link_from_any_page_of_a_play_opens_that_page() {
             let linked = Tab::open(&tab.copy_link());
             let facts = |tab: &Tab| {
                 let simulation = &tab.window.app.simulation;
-                (simulation.page(), simulation.texts(), simulation.view().trace_hash())
+                (simulation.page(), simulation.text_counts(), simulation.view().trace_hash())
             };
             assert!(
                 facts(&tab).0.is_none() || facts(&linked) == facts(&tab),

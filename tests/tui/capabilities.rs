@@ -1,6 +1,6 @@
 //! Detection of the terminal's colours, character set and cursor movement.
 
-use granary::tui::terminal_info::{ColorChoice, ColorDepth, TerminalInfo};
+use granary::tui::toolkit::terminal_info::{ColorChoice, ColorDepth, TerminalInfo};
 
 fn terminal_info(no_color: &str, colorterm: &str, term: &str) -> TerminalInfo {
     let set = |value: &str| (value != "-").then(|| value.to_owned());

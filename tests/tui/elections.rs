@@ -280,7 +280,7 @@ fn the_footer_offers_e_while_vote_messages_are_in_flight() {
             }
         }
         let mut lesson = TestWindow::shipped("lessons/nobody-wins").sized(width, height);
-        lesson.press_until("PgDn", |it| it.app.simulation.task().is_some());
+        lesson.press_until("PgDn", |it| it.app.simulation.attempt().is_some());
         assert!(footer(lesson.keys("2 t")).contains("e step"), "{}", lesson.shown());
     }
 }

@@ -2,10 +2,10 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{TWO_LEADERS, after};
-use granary::tui::input::Input;
-use granary::tui::panes::Pane;
-use granary::tui::prompt::PromptKind;
-use granary::tui::sheets::screen_reader_text;
+use granary::tui::screen::screen_reader::screen_reader_text;
+use granary::tui::state::Pane;
+use granary::tui::state::prompt::PromptKind;
+use granary::tui::toolkit::input::Input;
 
 fn paste(window: &mut TestWindow, text: &str) {
     window.send(&Input::Paste(text.to_owned()));
@@ -26,12 +26,12 @@ fn escape_and_pastes_go_to_the_topmost_layer() {
     window.keys("Esc");
     assert!(window.app.ui.prompt.is_none());
     // The list of all keys returns to the help's main page before the help closes.
-    assert_eq!(window.keys("Esc").app.ui.top(), Some(Pane::Help));
+    assert_eq!(window.keys("Esc").app.ui.top_pane(), Some(Pane::Help));
     paste(&mut window, "Log Matching");
     assert_eq!(window.app.ui.opened.typed, "Log Matching");
 
-    assert_eq!(window.keys("Esc").app.ui.top(), Some(Pane::Text));
-    assert_eq!(window.keys("Esc").app.ui.top(), None);
+    assert_eq!(window.keys("Esc").app.ui.top_pane(), Some(Pane::Text));
+    assert_eq!(window.keys("Esc").app.ui.top_pane(), None);
     paste(&mut window, "crash s3");
     assert!(window.status_line().starts_with("to paste, first press"));
 }
@@ -41,7 +41,7 @@ fn over_a_prompt_the_editor_gets_keys_but_not_pastes() {
     let mut window = after(5, TWO_LEADERS);
     window.keys("I");
     let editor_text = spoken(&window);
-    window.app.ui.open_prompt(PromptKind::Verb, "open ");
+    window.app.ui.open_prompt(PromptKind::Command, "open ");
     paste(&mut window, "My Plays");
     window.keys("Ctrl-U");
     assert_eq!(spoken(&window).lines().last().map(str::trim), Some(":open My Plays"));

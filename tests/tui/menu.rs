@@ -83,7 +83,7 @@ fn long_lists_take_the_whole_lower_half_of_a_small_screen() {
     for key in ["L", "S", "!"] {
         for (width, height) in [(60, 20), (80, 24)] {
             let mut window = TestWindow::of(5).sized(width, height);
-            assert_eq!(window.keys(key).layout().reading.map(|area| area.width), Some(width));
+            assert_eq!(window.keys(key).layout().reading_area.map(|area| area.width), Some(width));
             window.keys("Esc").sees("Network");
         }
     }

@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
 use crate::support::window::live::SECOND;
 use crate::support::window::scenarios::after;
-use granary::tui::input::Input;
+use granary::tui::toolkit::input::Input;
 
 #[test]
 fn the_lack_of_a_leader_is_reported_only_until_there_is_one() {

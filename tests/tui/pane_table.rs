@@ -2,8 +2,8 @@
 
 use crate::support::window::frame_text::blank;
 use crate::support::window::scenarios::{TWO_LEADERS, VIEWS, after};
-use granary::tui::draw::draw;
-use granary::tui::ui::Ui;
+use granary::tui::screen::draw::draw;
+use granary::tui::state::Ui;
 use std::collections::BTreeSet;
 
 #[test]

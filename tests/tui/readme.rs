@@ -39,7 +39,7 @@ fn it_is_short() {
 
 #[test]
 fn it_links_each_page_of_the_manual_once() {
-    for (name, _) in granary::tui::manual::PAGES {
+    for (name, _) in granary::tui::features::help::search::manual::PAGES {
         assert_eq!(README.matches(&format!("](assets/manual/{name}.md")).count(), 1, "{name}");
     }
 }

@@ -11,8 +11,8 @@ use granary::ids::Tick;
 use granary::play::{Verdict, parse_play};
 use granary::rng::{Purpose, SeededRng};
 use granary::session::{At, BUDGET, NoObserver, OpenPlay, Page, Simulation, run_play};
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 const MOVES: usize = 40;
 /// Groups of keys: actions, time, travel, and marks and branches.

@@ -10,9 +10,10 @@ use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{At, Simulation};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::prompt::{Prompt, PromptKind};
-use granary::tui::update::{ExportError, LoopRequest};
+use granary::tui::app::handlers::export::ExportError;
+use granary::tui::state::LoopRequest;
+use granary::tui::state::prompt::{Prompt, PromptKind};
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 /// Presses Enter, and returns the name and the contents of the file that is to be written.
 fn saved(window: &mut TestWindow) -> Option<(String, String)> {
@@ -130,7 +131,9 @@ fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
     window.keys("W").sees("tick-15.svg").sees("tick-15.cast").keys("Esc");
     let save = |window: &mut crate::support::window::TestWindow, name: &str| {
         window.keys("W").keys(name);
-        match window.press(granary::tui::input::Key::plain(granary::tui::input::KeyCode::Enter)) {
+        match window.press(granary::tui::toolkit::input::Key::plain(
+            granary::tui::toolkit::input::KeyCode::Enter,
+        )) {
             LoopRequest::Save { name: asked, text, over: false } if asked == name => text,
             other => panic!("{name}: {other:?}"),
         }

@@ -20,7 +20,7 @@ fn following() -> TestWindow {
 /// Delivers `news` from the servers, with `ticks` more ticks.
 fn deliver_news(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
     let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
-    window.app.hear_servers(News { actions, ..news });
+    window.app.queue_server_activity(News { actions, ..news });
     let mut guard = LoopGuard::new("the window to catch up");
     while window.app.follow_servers() {
         guard.count();
@@ -113,7 +113,7 @@ fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
 fn events_of_real_servers_are_not_attributed_to_the_user() {
     let mut window = following();
     let silent = Action::Node(NodeSelector::These(vec![NodeId(3)]), NodeAction::Pause);
-    window.app.hear_servers(News { actions: vec![silent], ..News::default() });
+    window.app.queue_server_activity(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
     window.sees("silent").sees("it records nothing").misses("you or the play");
     // This pause is the user's.

@@ -19,7 +19,7 @@ use super::wrap::HELP_COLUMNS;
 use anyhow::{Result, bail};
 use clap::{Arg, ArgAction, Command};
 use granary::text::visible;
-use granary::tui::search_help;
+use granary::tui::frontends::printed_help::search_help;
 use std::iter;
 
 pub use front::with_grouped_help;

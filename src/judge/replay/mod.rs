@@ -7,7 +7,7 @@ use super::facts::logs::Position;
 use super::facts::sent_messages::{TracedReply, TracedRequest};
 use super::read::merge::Merge;
 use super::record::{Index, NameId, Term, TraceLine};
-use super::report::{TraceOutcome, TraceReport};
+use super::report::TraceOutcome;
 use super::{FieldSpelling, Judge, TraceJudgement};
 use recorder::StepRecorder;
 use std::collections::BTreeMap;
@@ -125,9 +125,6 @@ pub struct TraceReplay {
     /// In the order of their names.
     pub servers: Vec<NameId>,
     pub judgement: TraceJudgement,
-    /// A copy of part of [`Self::judgement`], kept for compatibility.
-    #[doc(hidden)]
-    pub report: TraceReport,
     /// Whether earlier steps were left out.
     pub is_cut: bool,
     initial_states: BTreeMap<NameId, ProvedState>,
@@ -170,7 +167,6 @@ impl TraceReplay {
         Self {
             steps: steps.into(),
             servers: judge.facts.servers_by_name(),
-            report: judgement.clone().into(),
             judgement,
             is_cut: has_dropped_steps,
             initial_states,

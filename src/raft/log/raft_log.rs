@@ -14,9 +14,6 @@ use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_raft_log::*;
-
 /// A chunk is full at this many entries.
 const CHUNK_ENTRIES_MAX: usize = 256;
 /// A chunk is also full at this many bytes of payload.

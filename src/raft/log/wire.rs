@@ -10,9 +10,6 @@ use super::raft_log::LogPosition;
 use crate::raft::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::raft::ids::{INDEX_MAX, Index, NODES_MAX, NodeId, NodeSet, Term};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_wire::*;
-
 /// The tag of a [`Command::Set`].
 pub const SET: u8 = 0;
 /// The tag of a [`Command::Delete`].

@@ -15,9 +15,6 @@ use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_effects::*;
-
 /// The number of a save, from 1, counted since the node started.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct SaveNumber(pub u64);

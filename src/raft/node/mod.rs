@@ -248,6 +248,3 @@ pub use role::Role;
 pub use rules::{RULES, Rule, RuleName, Rules};
 pub use settings::{Backtrack, NodeSettings};
 pub use tally::Tally;
-
-#[doc(hidden)]
-pub use crate::raft::old_names::node::*;

@@ -35,9 +35,6 @@ use crate::raft::storage::Recovered;
 use crate::raft::transport::{Envelope, Message};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_raft_node::*;
-
 /// One Raft node: a plain value that does no I/O.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RaftNode {

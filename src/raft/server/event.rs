@@ -8,9 +8,6 @@ use serde::Serialize;
 use std::fmt;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::server_event::*;
-
 /// The number of a client's request within a run, from 1. Written `r3`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct RequestId(pub u64);

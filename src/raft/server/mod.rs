@@ -25,6 +25,3 @@ pub mod server;
 pub use event::{Outcome, Refusal, RequestId, Retry, TransferFailure, UnknownReason};
 pub use host::Host;
 pub use server::Server;
-
-#[doc(hidden)]
-pub use crate::raft::old_names::server::*;

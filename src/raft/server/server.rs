@@ -31,9 +31,6 @@ use crate::raft::storage::{Recovered, Save};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::server_server::*;
-
 /// A server's in-memory state, all of which is lost in a crash.
 #[derive(Clone, Debug)]
 pub struct Server {

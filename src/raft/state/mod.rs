@@ -7,6 +7,3 @@ mod tree;
 
 pub use store::{SessionEntry, Store, StoreEntry};
 pub(crate) use tree::KEY_OVERHEAD_BYTES;
-
-#[doc(hidden)]
-pub use crate::raft::old_names::state::*;

@@ -9,9 +9,6 @@ use crate::raft::ids::{Index, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::state_store::*;
-
 /// A stored value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StoreEntry {

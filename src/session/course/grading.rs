@@ -13,7 +13,8 @@ mod hand_out;
 mod origin;
 mod writing;
 
-pub(crate) use writing::{Standing, best_hand_in, has_solved_task};
+pub use writing::best_hand_in;
+pub(crate) use writing::{Standing, has_solved_task};
 
 use super::pipelined;
 use crate::raft::node::event::words;

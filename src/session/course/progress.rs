@@ -22,9 +22,6 @@ use std::fmt::Write;
 use std::num::ParseIntError;
 use std::time::Duration;
 
-#[doc(hidden)]
-pub use crate::session::old_names::course_progress::*;
-
 /// When a student returns after this long, wrongly answered questions are asked again.
 pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 

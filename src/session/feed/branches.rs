@@ -117,11 +117,6 @@ impl<T: Dated> Branches<T> {
         self.dropped_on(&self.path)
     }
 
-    /// How many items were dropped on the path to the end of a branch.
-    pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
-        self.dropped_on(&self.path_to(tree, branch, AFTER_ALL_EVENTS))
-    }
-
     /// The position just after the path's last gap. Each branch drops its own oldest items, so gaps can be in the
     /// middle.
     pub(super) fn contiguous_from(&self) -> usize {

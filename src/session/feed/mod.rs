@@ -250,18 +250,13 @@ impl Feed {
     }
 
     /// How many events of the path were dropped.
-    pub(crate) fn dropped_count(&self) -> usize {
+    pub fn dropped_count(&self) -> usize {
         self.events.dropped_count()
     }
 
     /// The position just after the last gap that dropped events have left in the path.
     pub(crate) fn contiguous_from(&self) -> usize {
         self.events.contiguous_from()
-    }
-
-    /// How many events were dropped on the path to the end of a branch.
-    pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
-        self.events.dropped_count_on_branch(tree, branch)
     }
 
     /// The oldest event after the last that was dropped, on the path to the end of a branch; `None` if all are kept.

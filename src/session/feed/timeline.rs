@@ -9,9 +9,6 @@ use crate::sim::cluster::Setup;
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
 use crate::sim::history::tree::{BranchId, Tree};
 
-#[doc(hidden)]
-pub use crate::session::old_names::feed_timeline::*;
-
 /// The most changes of role that are kept for a branch.
 const ROLE_CHANGES_MAX: usize = 4_096;
 /// The most marks that are kept for a branch.

@@ -38,9 +38,6 @@ use crate::sim::play::statement::{Instruction, SESSION_MAGIC};
 use std::fmt::Write;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::session::old_names::saved_journal::*;
-
 /// The first bytes of a session.
 pub const MAGIC: &str = SESSION_MAGIC;
 
@@ -175,7 +172,7 @@ impl StepNumbers {
 impl Simulation {
     /// Returns the change to the session's file since the last call, which the caller must write; `None` if there is none,
     /// or nothing was ever done.
-    pub(crate) fn take_file_change(&mut self) -> Option<FileChange> {
+    pub fn take_file_change(&mut self) -> Option<FileChange> {
         let mut journal = std::mem::take(&mut self.journal);
         let change = journal.next_change(self);
         self.journal = journal;

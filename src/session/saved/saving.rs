@@ -28,8 +28,6 @@ use crate::sim::play::verbs::{fits_header, instruction_text};
 use thiserror::Error;
 
 pub use super::shell::{in_shell_quotes, shell_word};
-#[doc(hidden)]
-pub use crate::session::old_names::saved_saving::*;
 
 pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
 const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";

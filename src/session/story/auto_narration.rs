@@ -12,7 +12,7 @@ use crate::session::milestones::Milestone;
 use crate::session::saved::saving::SAVED_RUN_PREFIX;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{ClusterEvent, EventId};
-use crate::sim::history::{History, Moment, Remark, TravelError};
+use crate::sim::history::{History, Moment, TravelError};
 use crate::sim::play::statement::FOUND_RUN_PREFIX;
 use std::sync::Arc;
 
@@ -37,34 +37,18 @@ pub(super) struct AutoNarration {
 struct NarratedPage {
     /// The step count of its moment.
     steps: u64,
-    stops: Vec<StoryStop>,
     /// Identifies the page after the run's file has been edited.
     key: String,
 }
 
-/// Something that a page of the narration reports.
-#[derive(Clone, Debug)]
-pub enum StoryStop {
-    /// An event that matters.
-    Event(EventId),
-    /// A note that the user or the play wrote there.
-    Note(Moment, Arc<str>),
-}
-
 impl NarratedPage {
-    fn of(milestone: &Milestone<'_>, end: Moment) -> Self {
-        let steps = milestone.steps;
-        let events = milestone.events.iter().map(|it| StoryStop::Event(it.event.id));
-        let notes = milestone.remarks.iter().filter_map(|remark| match remark {
-            Remark::Note(text) => Some(StoryStop::Note(Moment { steps, ..end }, Arc::clone(text))),
-            _ => None,
-        });
+    fn of(milestone: &Milestone<'_>) -> Self {
         let key = match milestone.main_event() {
             Some(main) if main.conclusion.is_some() => format!("{:?}", main.kind),
             Some(main) => format!("{:?} {}", main.event.node, main.event.row().word),
             None => format!("{:?}", milestone.remarks),
         };
-        Self { steps, stops: events.chain(notes).collect(), key }
+        Self { steps: milestone.steps, key }
     }
 }
 
@@ -128,17 +112,6 @@ impl<'a> SavedRun<'a> {
         }
     }
 
-    /// What the page with this number reports. Pages count from 1.
-    pub(crate) fn stops_on_page(&self, number: usize) -> &'a [StoryStop] {
-        let page = number.checked_sub(1).and_then(|index| self.narration.pages.get(index));
-        page.map_or(&[], |page| &page.stops)
-    }
-
-    /// What the last page reports, which is nothing unless the run ends at a milestone.
-    pub(crate) fn stops_at_end(&self) -> &'a [StoryStop] {
-        self.stops_on_page(self.narration.pages.len())
-    }
-
     /// How many pages there are, and how many have been reached.
     pub(in crate::session) fn page_counts(&self) -> Texts {
         Texts { told: self.pages_so_far(), all: self.narration.pages.len() }
@@ -172,8 +145,7 @@ impl Simulation {
         let last_event = self.history.run_at(end)?.view().last_event();
         let first_kept_tick =
             self.feed().first_after_gap(self.history.tree(), end.branch).map(|event| event.tick);
-        let mut pages: Vec<_> =
-            self.milestones().up_to(end).iter().map(|it| NarratedPage::of(it, end)).collect();
+        let mut pages: Vec<_> = self.milestones().up_to(end).iter().map(NarratedPage::of).collect();
         if pages.last().is_none_or(|last| last.steps < end.steps) {
             pages.push(NarratedPage { steps: end.steps, ..NarratedPage::default() });
         }

@@ -26,9 +26,6 @@ use election_analysis::ElectionAnalysis;
 use leaving::StoryExit;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::session::old_names::story::*;
-
 /// How far the open play has come, and where its statements led in the history.
 #[derive(Clone, Debug)]
 pub(super) struct Story {

@@ -61,7 +61,7 @@ impl Page {
         matches!(self, Self::Question(_) | Self::Task(_))
     }
 
-    /// Whether the play is running on to its next text, or to its end. The released variant's name cannot change.
+    /// Whether the play is running on to its next text, or to its end.
     pub(crate) fn is_animation(self) -> bool {
         matches!(self, Self::Way(_))
     }
@@ -76,7 +76,7 @@ impl Page {
 #[doc(hidden)]
 impl Simulation {
     /// The text for this moment, from the open play or the user's own `note`.
-    pub(crate) fn page_text(&self) -> Option<&str> {
+    pub fn page_text(&self) -> Option<&str> {
         if let Some((text, _)) = self.reports.note(&self.history) {
             return Some(text);
         }
@@ -169,7 +169,7 @@ impl Simulation {
     }
 
     /// Whether the play has a text for this moment.
-    pub(crate) fn is_at_text(&self) -> bool {
+    pub fn is_at_text(&self) -> bool {
         self.page().is_some_and(|page| page != Page::LeftStory && !page.is_animation())
     }
 
@@ -243,7 +243,7 @@ impl Simulation {
     }
 
     /// The count of the open play's texts; `None` if it has none.
-    pub(crate) fn text_counts(&self) -> Option<Texts> {
+    pub fn text_counts(&self) -> Option<Texts> {
         if let Some(saved_run) = self.saved_run() {
             return saved_run.page().map(|_| saved_run.page_counts());
         }
@@ -321,7 +321,7 @@ impl Simulation {
     }
 
     /// Runs to the text with this number, from 1.
-    pub(crate) fn skip_to_text(&mut self, number: usize) {
+    pub fn skip_to_text(&mut self, number: usize) {
         let mut texts: Vec<_> = self.narrator().texts_before(usize::MAX).collect();
         texts.reverse();
         if (1..=texts.len()).contains(&number) {
@@ -330,7 +330,7 @@ impl Simulation {
     }
 
     /// Runs until the statement at this index is done, skipping the texts on the way.
-    pub(crate) fn play_through(&mut self, index: usize) {
+    pub fn play_through(&mut self, index: usize) {
         self.start_playback(PlaybackLimit::Statements(index + 1));
         self.run_until_idle();
     }

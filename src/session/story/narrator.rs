@@ -13,7 +13,7 @@ use crate::sim::play::statement::{Instruction, Statement};
 
 /// A view of the story at the history's current moment. It knows nothing of the student.
 #[derive(Clone, Copy)]
-pub(crate) struct Narrator<'a> {
+pub struct Narrator<'a> {
     pub(in crate::session) story: &'a Story,
     pub(in crate::session) history: &'a History,
     player: &'a Player,
@@ -33,7 +33,7 @@ impl<'a> Narrator<'a> {
     }
 
     /// The play's next statement that applies under the current rules.
-    pub(crate) fn next_statement(self) -> Option<&'a Statement> {
+    pub fn next_statement(self) -> Option<&'a Statement> {
         self.story.next_statement(self.rules()).map(|(_, next)| next)
     }
 
@@ -79,7 +79,7 @@ impl<'a> Narrator<'a> {
     }
 
     /// The text at this index, if it applies under the current rules.
-    pub(crate) fn text_at(self, index: usize) -> Option<&'a str> {
+    pub fn text_at(self, index: usize) -> Option<&'a str> {
         Some(self.story.statements().get(index)?.what.under(self.rules())?.words()?)
     }
 
@@ -122,7 +122,7 @@ impl<'a> Narrator<'a> {
         self.next_text().is_some() && violations.iter().all(is_expected)
     }
 
-    pub(crate) fn has_texts(self) -> bool {
+    pub fn has_texts(self) -> bool {
         let has_introduction = self.story.play().is_some_and(|open| open.play.about.is_some());
         has_introduction || self.texts_before(usize::MAX).next().is_some()
     }
@@ -171,12 +171,12 @@ impl<'a> Narrator<'a> {
         })
     }
 
-    pub(crate) fn is_playing(self) -> bool {
+    pub fn is_playing(self) -> bool {
         self.player.playback.is_some()
     }
 
     /// Whether the open play is running to its next text, with every step shown.
-    pub(crate) fn is_playing_to_text(self) -> bool {
+    pub fn is_playing_to_text(self) -> bool {
         self.player.playback == Some(PlaybackLimit::Text)
     }
 

@@ -44,7 +44,7 @@ enum ClientState {
 const REQUESTS_NAMED_MAX: usize = 3;
 
 /// A view of the current path that finds out what became of writes.
-pub(crate) struct WriteHistory<'a> {
+pub struct WriteHistory<'a> {
     pub(super) history: &'a History,
     pub(super) feed: &'a Feed,
     /// Whether replies to clients are recorded. Server processes do not record them.
@@ -66,7 +66,7 @@ impl WriteHistory<'_> {
 
     /// Explains a server's latest deletion: its cause, the deleted writes, and what their clients had been told.
     /// Returns `None` if the feed has no deletion by this server.
-    pub(crate) fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
+    pub fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
         let (event, from, last) = self.deletions(node).next()?;
         let explanation = explain_in(self.run(), event);
         let range = entries(from, last);

@@ -32,6 +32,3 @@ pub use checker::Checker;
 pub(crate) use elections::has_too_few_votes;
 pub use invariants::{INVARIANTS, Invariant, InvariantRow};
 pub use violation::{DiskLosses, Violation};
-
-#[doc(hidden)]
-pub use crate::sim::old_names::check::*;

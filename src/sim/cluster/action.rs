@@ -10,9 +10,6 @@ use crate::raft::node::{Behaviour, MemberChange, RuleName};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_action::*;
-
 /// An operation on a cluster.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Action {

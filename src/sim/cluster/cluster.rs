@@ -23,9 +23,6 @@ use crate::raft::transport::{InFlight, memory::SlotIndex};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_cluster::*;
-
 /// A simulated cluster of Raft servers.
 #[derive(Clone, Debug)]
 pub struct Cluster {

@@ -49,6 +49,3 @@ pub use step::{NoEffect, Step, StepError, StepOutcome};
 pub(crate) use tick::looks_like_load;
 pub use trace::TraceHash;
 pub use view::{ClusterView, NodeView};
-
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster::*;

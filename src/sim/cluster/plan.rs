@@ -12,9 +12,6 @@ use crate::raft::transport::{MessageKind, MessageNumber};
 use std::collections::VecDeque;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_plan::*;
-
 /// [`Action::Step`] gives up after this many ticks without an event, and reports [`NoEffect::QuietTicks`].
 pub const QUIET_TICKS_MAX: u64 = 1000;
 /// `flush` gives up after this many deliveries.

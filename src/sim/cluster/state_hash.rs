@@ -25,9 +25,6 @@ use crate::raft::storage::{MemDisk, Recovered, StorageError};
 use crate::raft::transport::InFlight;
 use std::borrow::Cow;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_state_hash::*;
-
 /// A state hash: equal for states that have the same future.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct StateHash(pub u64);

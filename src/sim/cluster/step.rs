@@ -14,9 +14,6 @@ use crate::raft::node::RuleName;
 use crate::raft::transport::MessageNumber;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_step::*;
-
 /// An action on one node or one message, or the next part of a tick.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Step {

@@ -14,9 +14,6 @@ use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
 use crate::sim::cluster::{ClusterView, NodeView};
 
-#[doc(hidden)]
-pub use crate::sim::old_names::explain_facts::*;
-
 /// The cluster's committed log: everything that any server ever knew to be committed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Committed {

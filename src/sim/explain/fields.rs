@@ -5,9 +5,6 @@ use JsonType::{
     WordOrNull,
 };
 
-#[doc(hidden)]
-pub use crate::sim::old_names::explain_fields::*;
-
 /// The documentation of one key or field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NameRow {

@@ -6,9 +6,6 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
 
-#[doc(hidden)]
-pub use crate::sim::old_names::explain_mentions::*;
-
 /// The node, message and entry that an event refers to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Mentions {

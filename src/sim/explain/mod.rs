@@ -52,9 +52,6 @@ use std::fmt;
 pub use facts::Facts;
 pub use why::{Answer, Reason, WhyQuestion};
 
-#[doc(hidden)]
-pub use crate::sim::old_names::explain::*;
-
 /// The explanation of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explanation {

@@ -311,12 +311,6 @@ impl Reach {
         !self.best().is_enough()
     }
 
-    #[doc(hidden)]
-    #[deprecated = "`obstacle` says what keeps it from that"]
-    pub fn hears(&self, node: NodeId, other: NodeId) -> bool {
-        has_link(&self.delivers_to, other, node)
-    }
-
     /// The reason that `from` cannot get a reply from `to` now, if any.
     pub fn obstacle(&self, from: NodeId, to: NodeId) -> Option<Obstacle> {
         for node in [to, from] {

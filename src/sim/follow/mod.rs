@@ -25,6 +25,3 @@ pub use news::{News, because, is_unsynced};
 pub use record::{Arrival, Item, RecordFrame, Start, read_frame};
 pub use replayer::{Divergence, Replayer, Stall};
 pub use takeover::{detach, is_replay};
-
-#[doc(hidden)]
-pub use crate::sim::old_names::follow::*;

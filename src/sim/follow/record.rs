@@ -16,9 +16,6 @@ use crate::raft::log::codec::{
 };
 use crate::raft::log::wire::read_command;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::follow_record::*;
-
 /// The start of every record: "GRIN", then the version.
 pub const HEADER: [u8; 8] = *b"GRIN\x01\0\0\0";
 

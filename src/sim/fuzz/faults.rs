@@ -5,9 +5,6 @@
 
 use crate::raft::table::table;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_faults::*;
-
 table! {
     /// The name of a kind of fault.
     enum FaultKind, FAULTS: [FaultRow] {

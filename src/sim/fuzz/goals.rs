@@ -4,9 +4,6 @@
 
 use crate::raft::table::table;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_goals::*;
-
 table! {
     enum LivenessGoal, GOALS: [GoalRow] {}
 

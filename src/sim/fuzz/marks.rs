@@ -3,9 +3,6 @@
 use crate::raft::table::table;
 use std::ops::AddAssign;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_marks::*;
-
 table! {
     enum CoverageMark, MARKS: [MarkRow] {}
 

@@ -38,6 +38,3 @@ pub use shrink::{Shrunk, shrink};
 pub use summary::Summary;
 pub use swarm::Swarm;
 pub use trial::{Alarm, StopCondition};
-
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz::*;

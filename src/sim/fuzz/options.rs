@@ -4,9 +4,6 @@ use crate::raft::node::Rules;
 use crate::raft::storage::DiskFlaw;
 use crate::raft::table::table;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_options::*;
-
 /// The most nodes of a random run.
 pub const FUZZED_NODES_MAX: u64 = 7;
 /// The most ticks of a random run.

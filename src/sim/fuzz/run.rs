@@ -12,9 +12,6 @@ use crate::sim::check::Violation;
 use crate::sim::cluster::{Action, NodeView, Setup};
 use crate::sim::play::Condition;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_run::*;
-
 /// A reproducible run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Case {

@@ -11,9 +11,6 @@ use crate::sim::cluster::{
 use crate::sim::play::{Condition, Observations, holds};
 use std::fmt;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::fuzz_trial::*;
-
 /// Memory use is estimated only once per this many actions, because an estimate costs as much as a short action.
 const ACTIONS_PER_MEMORY_CHECK: u64 = 16;
 

@@ -4,7 +4,6 @@ use super::tree::PathRecord;
 use super::{History, Moment};
 use crate::raft::ids::Tick;
 use crate::sim::cluster::{Action, EventId};
-use crate::sim::play::verbs::instruction_text;
 use crate::sim::play::{Instruction, Run};
 
 /// The number of records after the present moment that are searched for the user's actions.
@@ -30,12 +29,6 @@ impl History {
     /// The tick of the first of [`Self::actions_ahead`].
     pub(crate) fn tick_of_next_action(&self) -> Option<Tick> {
         self.actions_ahead().next().map(|record| record.from.tick)
-    }
-
-    /// The statements that [`Self::undo`] would undo now; `None` at the start.
-    pub(crate) fn undo_text(&self) -> Option<String> {
-        let texts: Vec<_> = self.instructions_to_undo()?.iter().map(instruction_text).collect();
-        Some(texts.join("; "))
     }
 
     /// The instructions that [`Self::undo`] would undo now, without those that the program inserted; `None` at the start.
@@ -67,7 +60,7 @@ impl History {
     }
 
     /// The tick at the end of the current path.
-    pub(crate) fn end_tick(&self) -> Tick {
+    pub fn end_tick(&self) -> Tick {
         let end = self.end_of(self.here().branch);
         let now = self.view().now();
         match self.tree().before(end) {

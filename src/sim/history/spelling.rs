@@ -13,9 +13,6 @@ use crate::sim::play::statement::{Instruction, Statement, Text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::history_spelling::*;
-
 /// A complete instruction that can be replayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PathInstruction {

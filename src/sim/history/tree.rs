@@ -10,9 +10,6 @@ use crate::sim::cluster::{Action, TraceHash};
 use crate::sim::play::statement::Instruction;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::history_tree::*;
-
 /// A branch's number, in order of creation from 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BranchId(pub usize);

@@ -17,9 +17,6 @@ use crate::sim::cluster::action::{Link, MessageFilter, NodeSelector};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_condition::*;
-
 /// A predicate on a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Condition {

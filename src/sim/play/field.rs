@@ -6,9 +6,6 @@ use crate::sim::cluster::NodeView;
 use std::fmt;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_field::*;
-
 /// The type of a field's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FieldType {

@@ -23,9 +23,6 @@ use std::ops::Range;
 use std::sync::Arc;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_lesson::*;
-
 /// The maximum number of different marks that a play's `back` statements may name. Each costs a clone of the cluster.
 pub const MARKS_GONE_BACK_TO_MAX: usize = 16;
 

@@ -8,9 +8,6 @@ use crate::raft::log::wire::MEMBERS;
 use crate::raft::log::{Payload, RaftLog};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_log_literal::*;
-
 /// The maximum number of entries in a log literal.
 pub const ENTRIES_MAX: u64 = COUNT_MAX;
 

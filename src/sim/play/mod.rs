@@ -75,6 +75,3 @@ pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play, run_play_quoti
 pub use script::{Failure, Script};
 pub use statement::{Half, Instruction, Play, Question, SourcePosition, Statement, Text};
 pub use unmet::Unmet;
-
-#[doc(hidden)]
-pub use crate::sim::old_names::play::*;

@@ -6,9 +6,6 @@ use super::statement::SourcePosition;
 use crate::raft::text::escaped_prefix;
 use std::fmt;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_parse_error::*;
-
 /// A parse error. If a text has one, none of it runs. It is displayed as `LINE:COLUMN: MESSAGE`.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{place}: {fault}")]
@@ -29,8 +26,6 @@ pub enum ParseErrorKind {
         /// The word that was probably meant.
         hint: Option<String>,
     },
-    /// Never produced. It exists only for API compatibility.
-    NotThereYet(String),
     /// Any other error, as one sentence without its full stop.
     Impossible(String),
 }
@@ -76,7 +71,6 @@ impl fmt::Display for ParseErrorKind {
                 }
                 Ok(())
             }
-            Self::NotThereYet(word) => write!(f, "`{word}` is not supported yet"),
             Self::Impossible(message) => f.write_str(message),
         }
     }

@@ -190,7 +190,6 @@ impl Run {
     }
 
     /// Whether an instruction is in progress.
-    #[deprecated = "`advance` tells when it is done"]
     pub fn is_busy(&self) -> bool {
         self.active.is_some()
     }

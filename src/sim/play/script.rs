@@ -19,9 +19,6 @@ use crate::sim::cluster::{Action, ActionError, ClusterEvent, EventBuffer, PlanSt
 use std::sync::Arc;
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_script::*;
-
 /// The current statement, and the state carried over from earlier ones.
 #[derive(Clone, Debug, Default)]
 pub struct Script {

@@ -13,9 +13,6 @@ use crate::sim::explain::logs::preset_warning;
 use std::fmt;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_statement::*;
-
 /// The maximum size of a play's text, in bytes.
 pub const TEXT_BYTES_MAX: usize = 1 << 20;
 /// The maximum number of statements in a play, after expanding `repeat`.

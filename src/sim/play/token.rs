@@ -8,9 +8,6 @@ use super::statement::SourcePosition;
 use std::borrow::Cow;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::play_token::*;
-
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Token<'a> {
     pub kind: TokenKind<'a>,

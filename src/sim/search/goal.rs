@@ -38,7 +38,5 @@ pub trait Goal {
 
     /// Returns a hash of the part of `memory` that can still affect the goal. Two paths to the same cluster state are
     /// merged if this hash is equal too.
-    ///
-    /// Read the name as `memory_hash`. The name cannot change, because other crates may implement this method.
-    fn difference(&self, memory: &Self::Memory) -> u64;
+    fn memory_hash(&self, memory: &Self::Memory) -> u64;
 }

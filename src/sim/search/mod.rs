@@ -16,6 +16,3 @@ pub mod wanted;
 pub use goal::Goal;
 pub use moves::{ANY, Bounds, MOVE_KINDS, Move, MoveKind, Moves};
 pub use walk::{BreadthFirstSearch, CHANGES, SearchStatus};
-
-#[doc(hidden)]
-pub use crate::sim::old_names::search::*;

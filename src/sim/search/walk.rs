@@ -14,9 +14,6 @@ use crate::raft::node::Clocks;
 use crate::sim::cluster::{Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use std::collections::VecDeque;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::search_walk::*;
-
 /// The default number of cluster clones that a search keeps; each takes a few kilobytes.
 pub const COPIES: usize = 20_000;
 /// How often each kind of membership change is allowed per path, if the goal may need one.
@@ -186,7 +183,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
     }
 
     /// How many moves were made, including those that led to known states.
-    pub(crate) fn moves_made(&self) -> u64 {
+    pub fn moves_made(&self) -> u64 {
         self.moves_made
     }
 
@@ -244,7 +241,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
     }
 
     /// The moves that lead to the goal; empty unless it was found.
-    pub(crate) fn path_to_goal(&self) -> Vec<Move> {
+    pub fn path_to_goal(&self) -> Vec<Move> {
         if self.status != SearchStatus::Found {
             return Vec::new();
         }
@@ -367,7 +364,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
         } else {
             state.cluster.state_hash_among(self.symmetric_nodes)
         };
-        hash_of((cluster_hash, state.move_counts, self.goal.difference(&state.memory)))
+        hash_of((cluster_hash, state.move_counts, self.goal.memory_hash(&state.memory)))
     }
 
     /// `None` for the start.

@@ -20,9 +20,6 @@ use crate::sim::play::field::Field;
 use crate::sim::play::observations::Observations;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::sim::old_names::search_wanted::*;
-
 /// A condition to search for.
 #[derive(Clone, Debug)]
 pub struct ConditionGoal {
@@ -137,7 +134,7 @@ impl Goal for ConditionGoal {
         self.needs.violations || self.condition.parts().iter().any(depends_on_order)
     }
 
-    fn difference(&self, memory: &PathMemory) -> u64 {
+    fn memory_hash(&self, memory: &PathMemory) -> u64 {
         hash_relevant_observations(&self.condition, &memory.observations)
     }
 }

@@ -133,7 +133,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("live"),
     )
     .help("while watching server processes: return to their live state")
-    .within(modes![Mode::Away])
+    .within(&[Mode::Away])
     .footer(1)
     .not_in_browser(),
     row(KeyGroup::Time, &[char_key('R', App::start_over)], Always("start over"))
@@ -166,7 +166,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .spelled("1-9")
         .id(BindingId::SelectServer)
         .help("select the server with this number")
-        .within(modes![Mode::Panes, Mode::Of(Pane::Actions)])
+        .within(&[Mode::Panes, Mode::Of(Pane::Actions)])
         .footer(17),
     row(
         KeyGroup::Nodes,
@@ -234,7 +234,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Messages, &[named_key(Enter, App::deliver_shown_message)], Always("deliver"))
         .help("in the details of a message: deliver it now")
         .verb("deliver m7")
-        .within(modes![Mode::Message])
+        .within(&[Mode::Message])
         .footer(1),
     row(
         KeyGroup::Messages,
@@ -300,7 +300,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .spelled("arrows")
     .help("move; Right and Left step if there is nothing to move")
     .has_priority(|view| !shows_choices(view) && view.top_pane() != Some(Pane::Answers))
-    .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
+    .within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,
         &[
@@ -337,7 +337,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .spelled("PgUp PgDn")
     .help("go a screen up or down, unless these keys turn a play's pages")
-    .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
+    .within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,
         &[
@@ -404,7 +404,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .spelled("n N")
     .help("right after a search: go to the next match, or to the one before")
-    .within(modes![Mode::Search, Mode::List])
+    .within(&[Mode::Search, Mode::List])
     .refusal(|view| {
         refuse_if(
             view.ui.preferences.searched.lines().is_empty(),
@@ -482,7 +482,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("quit")
     .not_in_browser()
     .leaves()
-    .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+    .within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
     .footer(11),
     row(
         KeyGroup::Window,
@@ -517,7 +517,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("close what is open, or cancel what has begun; never quits")
     .in_browser("close what is open, or cancel what has begun")
     .leaves()
-    .within(modes![Mode::Everywhere])
+    .within(&[Mode::Everywhere])
     .refusal(nothing_to_close)
     .footer(2),
     row(
@@ -529,7 +529,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("quit, even while you type a line")
     .not_in_browser()
     .leaves()
-    .within(modes![Mode::Everywhere]),
+    .within(&[Mode::Everywhere]),
     row(
         KeyGroup::Window,
         &[ctrl_key('z', |app| app.send_loop_request(LoopRequest::Suspend))],
@@ -539,7 +539,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("return to the shell for a while; the cluster's clock stops too")
     .not_in_browser()
     .leaves()
-    .within(modes![Mode::Everywhere]),
+    .within(&[Mode::Everywhere]),
     row(
         KeyGroup::Window,
         &[ctrl_key('l', |app| app.send_loop_request(LoopRequest::Redraw))],
@@ -548,7 +548,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("draw the whole window again")
     .not_in_browser()
     .changes_nothing()
-    .within(modes![Mode::Everywhere]),
+    .within(&[Mode::Everywhere]),
 ];
 
 fn no_message(view: &View<'_>) -> Option<&'static str> {

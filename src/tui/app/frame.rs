@@ -11,7 +11,7 @@ use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
 use crate::tui::state::layout::{Layout, SizeClass};
-use crate::tui::state::prompt::LineKind;
+use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, Pane, StatusTopic, Ui};
 use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -31,7 +31,7 @@ impl App {
     }
 
     /// Lays out a screen of this size in cells, and clamps the cursors.
-    pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
+    pub fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.last_frame.note_size(width, height);
         self.ui.presents_zoomed &= self.ui.zoom;
         // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
@@ -114,12 +114,12 @@ impl App {
     /// Selects the played server or else the leader, unless the user has selected another server.
     fn follow_leader(&mut self) {
         // While the action menu is open, keep the selection, or its actions would apply to a different server.
-        let is_following = self.ui.follows_leader && self.ui.opened_pane() != Some(Pane::Actions);
+        let is_following = self.ui.follows_leader && self.ui.opened.pane != Some(Pane::Actions);
         if let Some(played) = &self.ui.played
             && played.is_played()
         {
             if is_following || played.pauses_run() {
-                self.ui.selected = played.role_play().server;
+                self.ui.selected = played.role_play.server;
             }
         } else if is_following
             && !self.is_writing_to_selected()
@@ -133,7 +133,7 @@ impl App {
     /// is elected meanwhile.
     fn is_writing_to_selected(&self) -> bool {
         let selected = self.simulation.view().node(self.ui.selected);
-        self.ui.prompt.as_ref().is_some_and(|prompt| prompt.line_kind() == LineKind::Client)
+        self.ui.prompt.as_ref().is_some_and(|prompt| prompt.kind() == PromptKind::Client)
             && selected.is_some_and(|node| node.role() == Some(Role::Leader))
     }
 

@@ -31,7 +31,7 @@ const KEY_HINTS: Layer = Layer {
 
 /// A search for a state, or an analysis of logs. Esc stops it once no opened overlay is left.
 const COMPUTATION: Layer = Layer {
-    is_open: |ui| ui.opened_pane().is_none(),
+    is_open: |ui| ui.opened.pane.is_none(),
     escape: |app| {
         let is_computing = app.simulation.current_search().is_some() || app.pending_logs.is_some();
         if is_computing {

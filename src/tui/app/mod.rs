@@ -5,13 +5,13 @@
 //! Anything that only the event loop can do, such as quitting, is returned as a [`LoopRequest`]. [`work`] runs what the
 //! handlers have queued, [`frame`] prepares the next frame, and [`recording`] a series of them.
 
-pub(crate) mod bindings;
-pub(crate) mod frame;
+pub mod bindings;
+pub mod frame;
 mod guessed_keys;
-pub(crate) mod handlers;
+pub mod handlers;
 mod keys;
 pub(crate) mod layers;
-pub(crate) mod recording;
+pub mod recording;
 mod refusal;
 pub(crate) mod replacing;
 mod runs;

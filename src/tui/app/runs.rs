@@ -52,7 +52,7 @@ impl App {
         match result {
             Ok(simulation) => self.switch_to(simulation),
             Err(error) => {
-                self.ui.open_prompt(PromptKind::Verb, &format!("open {name}")).fail(error);
+                self.ui.open_prompt(PromptKind::Command, &format!("open {name}")).fail(error);
             }
         }
     }

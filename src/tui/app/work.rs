@@ -147,7 +147,7 @@ impl App {
     }
 
     /// Queues new activity of server processes. Returns whether there was anything new.
-    pub(crate) fn queue_server_activity(&mut self, activity: News) -> bool {
+    pub fn queue_server_activity(&mut self, activity: News) -> bool {
         // The run that follows the server processes may have been set aside to open a play.
         let earlier =
             self.earlier_runs.iter_mut().chain(&mut self.left_runs).map(|run| &mut run.simulation);

@@ -17,14 +17,14 @@
 //! A pane asks `view.shows()` what it may reveal, and never why. Only that value knows what the user is doing, so that
 //! all panes keep the same secrets. If no field fits, add one that names the thing to be shown.
 
-pub(crate) mod details;
-pub(crate) mod logs;
-pub(crate) mod members;
-pub(crate) mod network;
+pub mod details;
+pub mod logs;
+pub mod members;
+pub mod network;
 pub(crate) mod now;
 pub(crate) mod role;
 pub(crate) mod server;
 pub(crate) mod states;
-pub(crate) mod store;
+pub mod store;
 pub(crate) mod time;
-pub(crate) mod why;
+pub mod why;

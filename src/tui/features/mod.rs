@@ -9,16 +9,15 @@
 //! An *overlay*, such as the help or a list, opens on top of other panes. To add one, use [`rules`] as a model:
 //!
 //! 1. Make its folder, and declare it here. Add its name to the list in `inside.md`, above the features that it imports.
-//! 2. Add a last variant to `Pane` in `state/pane.rs`. In the `later:` list of `state/released.rs`, map it to the most
-//!    similar released pane, which library users see instead.
+//! 2. Add a last variant to `Pane` in `state/pane.rs`.
 //! 3. In `draw.rs`, write its `PaneRow`, and list that in `screen/panes.rs`. A list with keys of its own has
-//!    `modes![Mode::Of(pane), Mode::List, Mode::Everywhere]`. A `Sheet` gets a cursor only if you set its `description`.
+//!    `&[Mode::Of(pane), Mode::List, Mode::Everywhere]`. A `Sheet` gets a cursor only if you set its `description`.
 //!    `View::seen_nodes` gives the servers that a role play does not hide. If its rows are long, map it to `LongList` in
 //!    `screen/arrangement.rs`.
 //! 4. In `mod.rs`, write its handlers, with `open_pane`, `close_overlay` and `select` of `app.ui`. It needs an entry in
 //!    `LAYERS` only if it takes text, or treats Esc or clicks in its own way, as the help does.
 //! 5. In `keys.rs`, write the row of a key that opens it, and name that row in `BINDINGS`. Give its own keys
-//!    `.within(modes![Mode::Of(pane)])`. The keys `#`, `$` and `%` are free.
+//!    `.within(&[Mode::Of(pane)])`. The keys `#`, `$` and `%` are free.
 //! 6. If it has state beyond its cursor, give that a type in a new file of `state`, as `help.rs` does, and give `Ui` one
 //!    field of that type. If the state should end with the overlay, reset it in `Ui::close_overlay`.
 //! 7. Add the opening key to `VIEWS` in `tests/support/window/scenarios.rs`, and run `GOLDEN=write cargo test`.
@@ -30,12 +29,12 @@
 pub(crate) mod alarm;
 pub(crate) mod branches;
 pub(crate) mod delivery;
-pub(crate) mod help;
+pub mod help;
 pub(crate) mod lesson;
 pub(crate) mod lesson_list;
 pub(crate) mod menu;
 pub(crate) mod milestones;
 pub(crate) mod prompt;
-pub(crate) mod role_play;
+pub mod role_play;
 pub(crate) mod rules;
-pub(crate) mod what_if;
+pub mod what_if;

@@ -11,5 +11,5 @@ pub(crate) mod recurrence;
 pub(crate) mod refusals;
 pub(crate) mod rejections;
 pub(crate) mod round;
-pub(crate) mod rows;
+pub mod rows;
 pub(crate) mod transition;

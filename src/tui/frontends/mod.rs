@@ -4,12 +4,12 @@
 //! web page around [`browser`]. [`trace`] is a second, simpler window, on a trace of somebody else's Raft.
 //! [`printed_help`] searches the help from the command line.
 
-pub(crate) mod browser;
+pub mod browser;
 mod pasted_keys;
-pub(crate) mod printed_help;
+pub mod printed_help;
 // Real time, threads and files belong here.
 #[allow(clippy::disallowed_types, clippy::disallowed_methods)]
 #[cfg(not(target_family = "wasm"))]
-pub(crate) mod terminal;
-pub(crate) mod trace;
-pub(crate) mod window;
+pub mod terminal;
+pub mod trace;
+pub mod window;

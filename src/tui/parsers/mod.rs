@@ -5,7 +5,7 @@
 
 pub(crate) mod client;
 pub(crate) mod file_name;
-pub(crate) mod groups;
+pub mod groups;
 pub(crate) mod moment;
 pub(crate) mod path;
 pub(crate) mod quotes;

@@ -13,7 +13,7 @@ const ANSWERS_HEIGHT_MIN: u16 = 5;
 const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 
 impl View<'_> {
-    pub(crate) fn arrange(&self, (width, height): (u16, u16)) -> Layout {
+    pub fn arrange(&self, (width, height): (u16, u16)) -> Layout {
         // A text's height depends on its width, so the layout is computed twice.
         const UNMEASURED_TEXT: ReadingSpace = ReadingSpace::Text(0);
         let overlay_space = match self.ui.top_pane() {
@@ -35,7 +35,7 @@ impl View<'_> {
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
             stores: self.ui.stores,
             diagram: self.diagram(),
-            has_request: self.ui.log_space().has_requests
+            has_request: self.ui.log_space.has_requests
                 || !logs::clients::visible_requests(self).is_empty(),
             reading_kind: self.reading_kind(),
             band: self.band(),

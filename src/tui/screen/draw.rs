@@ -12,7 +12,7 @@ use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
 
 /// Draws a frame into a blank buffer. Anything outside the layout's area stays blank.
-pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+pub fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     draw_parts(view, layout, buffer);
     view.ui.preferences.adapt_colors(buffer.area, buffer);
 }

@@ -4,10 +4,10 @@
 //! [`arrangement`] has put them. Unlike the panes that show the cluster, this module may ask about lessons.
 
 mod arrangement;
-pub(crate) mod bars;
-pub(crate) mod draw;
-pub(crate) mod panes;
+pub mod bars;
+pub mod draw;
+pub mod panes;
 pub(crate) mod presenter;
 pub(crate) mod reading_column;
-pub(crate) mod screen_reader;
+pub mod screen_reader;
 pub(crate) mod welcome;

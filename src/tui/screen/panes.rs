@@ -25,7 +25,7 @@ use std::borrow::Cow;
 use strum::EnumCount;
 
 /// Every pane, in the order of [`Pane`].
-pub(crate) static PANES: [PaneRow; Pane::COUNT] = [
+pub static PANES: [PaneRow; Pane::COUNT] = [
     logs::PANE,
     network::PANE,
     time::PANE,

@@ -13,7 +13,7 @@ use ratatui::text::Line;
 
 /// Returns the current page for the presenter view, wrapped to the area. After an audience vote, it includes the
 /// replies to all wrong answers, in the longest form that fits.
-pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
+pub(crate) fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     let to_lines = |rows| presenter_lines(view, rows, area);
     for rows in lesson::draw::audience_vote_rows(view).into_iter().flatten() {
         let lines = to_lines(rows);
@@ -46,7 +46,7 @@ pub(super) fn presenter_lines(
 
 /// Returns the height that the reading column's text needs at this width, including its heading. While a play animates
 /// towards its next text, that text is measured.
-pub fn height(view: &View<'_>, width: u16) -> u16 {
+pub(crate) fn height(view: &View<'_>, width: u16) -> u16 {
     const HEADING_AND_PADDING: usize = 2;
     let sheet = match view.ui.top_pane() {
         Some(Pane::Text) => lesson::draw::upcoming_sheet(view),
@@ -58,7 +58,7 @@ pub fn height(view: &View<'_>, width: u16) -> u16 {
 }
 
 /// The sheet for when no overlay is open: the role-play text, a pending membership change, or the welcome text.
-pub fn unasked(view: &View<'_>) -> Sheet {
+pub(crate) fn unasked(view: &View<'_>) -> Sheet {
     role_play::draw::between_questions(view)
         .or_else(|| members::sheet(view))
         .unwrap_or_else(|| welcome::welcome(view))

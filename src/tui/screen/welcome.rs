@@ -8,7 +8,7 @@ use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{View, words};
 
 /// The welcome text: which server will start the first election, and which keys to try.
-pub fn welcome(view: &View<'_>) -> Sheet {
+pub(crate) fn welcome(view: &View<'_>) -> Sheet {
     let prediction = first_timeout(view);
     let has_timers = prediction.is_some();
     let explanation =

@@ -1,29 +1,36 @@
-//! What the window remembers about the last alarm, apart from its violations.
+//! The state of an open alarm.
 
+use crate::sim::check::Violation;
 use crate::tui::toolkit::input::Key;
 
-/// The private state of an alarm. [`super::AlarmOverlay`] is a released type, and cannot get more fields.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct AlarmDetails {
+/// The invariants that one step violated.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AlarmOverlay {
+    /// Never empty.
+    pub broken: Vec<Violation>,
+    /// The clock was running.
+    pub was_running: bool,
+    /// The alarm has cancelled the rest of a typed command.
+    pub(crate) has_cancelled_command: bool,
     /// The key that has just raised the alarm.
     guarded_key: Option<Key>,
     has_ignored_repeat: bool,
-    has_cancelled_command: bool,
 }
 
-impl AlarmDetails {
-    /// The state of a new alarm. `repeatable_key` is the key that raised it, if users tend to repeat it, like `s`.
-    pub(crate) fn new(repeatable_key: Option<Key>) -> Self {
-        Self { guarded_key: repeatable_key, ..Self::default() }
-    }
-
-    /// Records that the alarm has cancelled the rest of a typed command.
-    pub(crate) fn note_cancelled_command(&mut self) {
-        self.has_cancelled_command = true;
-    }
-
-    pub(crate) fn has_cancelled_command(self) -> bool {
-        self.has_cancelled_command
+impl AlarmOverlay {
+    /// `repeatable_key` is the key that raised the alarm, if users tend to repeat it, like `s`.
+    pub(super) fn new(
+        broken: Vec<Violation>,
+        was_running: bool,
+        repeatable_key: Option<Key>,
+    ) -> Self {
+        Self {
+            broken,
+            was_running,
+            has_cancelled_command: false,
+            guarded_key: repeatable_key,
+            has_ignored_repeat: false,
+        }
     }
 
     /// Decides whether to ignore a key, so that it does not close the alarm unread. The key that raised the alarm is

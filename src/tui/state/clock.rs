@@ -5,6 +5,7 @@
 
 use super::{AlarmOverlay, Pane, Ui};
 use crate::sim::check::Violation;
+use crate::tui::toolkit::input::Key;
 
 /// What the clock does when the action menu closes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -37,15 +38,19 @@ impl Ui {
 
     /// Ends the menu's pause once the menu has closed. The clock stays paused if the chosen action raised an alarm.
     pub(crate) fn resume_if_menu_closed(&mut self) {
-        if self.menu_pause.resumes && self.opened_pane() != Some(Pane::Actions) {
+        if self.menu_pause.resumes && self.opened.pane != Some(Pane::Actions) {
             self.menu_pause.resumes = false;
             self.is_running = self.alarm.is_none();
         }
     }
 
     /// Opens an alarm, and pauses the clock.
-    pub(crate) fn open_alarm_and_pause(&mut self, violations: Vec<Violation>) {
-        self.alarm = Some(AlarmOverlay { broken: violations, was_running: self.is_running });
+    pub(crate) fn open_alarm_and_pause(
+        &mut self,
+        violations: Vec<Violation>,
+        repeatable_key: Option<Key>,
+    ) {
+        self.alarm = Some(AlarmOverlay::new(violations, self.is_running, repeatable_key));
         self.pause_clock();
     }
 

@@ -16,7 +16,7 @@ pub(crate) enum HelpPage {
     Choice(usize),
 }
 
-/// The private state of the help. Its search text is passed to the methods, because it is the released field [`super::OpenOverlay::typed`].
+/// The state of the help. Its search text is [`super::OpenOverlay::typed`], which the methods take as an argument.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct HelpState {
     page: HelpPage,

@@ -74,19 +74,14 @@ impl Observer for LogSpace {
 }
 
 impl Ui {
-    /// The space reserved for the logs of the open play. The released field's name cannot change.
-    pub(crate) fn log_space(&self) -> &LogSpace {
-        &self.room
-    }
-
     /// Reserves space for the logs of the open play.
     pub(crate) fn reserve_log_space(&mut self, open: Option<&OpenPlay>) {
-        if open.map(|open| &open.name) != self.room_of.as_ref() {
-            self.room = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
-            self.room_of = open.map(|open| open.name.clone());
+        if open.map(|open| &open.name) != self.log_space_of.as_ref() {
+            self.log_space = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
+            self.log_space_of = open.map(|open| open.name.clone());
         }
         // Outside the presenter view, a lecture is shown like any other play.
-        self.room.is_lecture =
+        self.log_space.is_lecture =
             self.presents && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 }

@@ -1,10 +1,10 @@
 //! Key modes: the contexts in which keys are looked up.
 
-use super::{Pane, released};
+use super::Pane;
 
 /// A context in which keys are looked up.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) enum Mode {
+pub enum Mode {
     /// Always active, below all other modes.
     Everywhere,
     Panes,
@@ -34,18 +34,3 @@ pub(crate) enum Mode {
     /// The editor for logs is open.
     Editor,
 }
-
-/// A list of modes. Public constants need it in the released form too, which only [`modes!`] can build at compile time.
-#[derive(Clone, Copy)]
-pub(crate) struct Modes {
-    pub(crate) list: &'static [Mode],
-    pub(crate) released: &'static [released::Mode],
-}
-
-/// Makes a [`Modes`] from a list of [`Mode`]s.
-macro_rules! modes {
-    ($($mode:expr),* $(,)?) => {
-        const { $crate::tui::state::Modes { list: &[$($mode),*], released: &[$($mode.released()),*] } }
-    };
-}
-pub(crate) use modes;

@@ -5,7 +5,7 @@ use strum::EnumCount;
 /// A region of the screen that shows one thing. Those that can have the focus come first, in Tab order, and
 /// the overlays last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, EnumCount)]
-pub(crate) enum Pane {
+pub enum Pane {
     /// The servers and their logs, one column per index.
     #[default]
     Logs,
@@ -49,7 +49,7 @@ impl Pane {
         self < Self::Text
     }
 
-    pub(crate) fn can_have_focus(self) -> bool {
+    pub fn can_have_focus(self) -> bool {
         self < Self::Now
     }
 }

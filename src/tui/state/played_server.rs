@@ -8,7 +8,7 @@ use crate::session::course::role_play::RolePlay;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PlayedServer {
     /// The role play itself: the played server, its current question, and the score.
-    pub being: RolePlay,
+    pub role_play: RolePlay,
     pub stage: RolePlayStage,
     /// When the question appeared, on the window's clock.
     pub since: u64,
@@ -32,7 +32,7 @@ pub enum RolePlayStage {
 impl PlayedServer {
     pub fn new(server: NodeId) -> Self {
         Self {
-            being: RolePlay::new(server),
+            role_play: RolePlay::new(server),
             stage: RolePlayStage::Free,
             since: 0,
             was_running: false,
@@ -52,14 +52,5 @@ impl PlayedServer {
     /// Whether the user is still playing the server. If so, only what that server knows may be shown.
     pub fn is_played(&self) -> bool {
         self.stage != RolePlayStage::Over
-    }
-
-    /// The released field's name cannot change, so the window reads it through this method.
-    pub(crate) fn role_play(&self) -> &RolePlay {
-        &self.being
-    }
-
-    pub(crate) fn role_play_mut(&mut self) -> &mut RolePlay {
-        &mut self.being
     }
 }

@@ -1,6 +1,6 @@
 //! User preferences and history, which carry over from one run to the next.
 
-use super::prompt::{LineKind, PromptKind, TypedLines};
+use super::prompt::{PromptKind, TypedLines};
 use crate::session::course::progress::{CourseProgress, OldQuestion};
 use crate::tui::parsers::path;
 use crate::tui::toolkit::colors;
@@ -149,15 +149,11 @@ impl Preferences {
     }
 
     /// The history of a kind of prompt, if it keeps one.
-    pub fn typed_lines(&mut self, kind: PromptKind) -> Option<&mut TypedLines> {
-        self.history(kind.current())
-    }
-
-    pub(crate) fn history(&mut self, kind: LineKind) -> Option<&mut TypedLines> {
+    pub(crate) fn history(&mut self, kind: PromptKind) -> Option<&mut TypedLines> {
         match kind {
-            LineKind::Client => Some(&mut self.client_commands),
-            LineKind::Search => Some(&mut self.searched),
-            LineKind::Command => Some(&mut self.typed),
+            PromptKind::Client => Some(&mut self.client_commands),
+            PromptKind::Search => Some(&mut self.searched),
+            PromptKind::Command => Some(&mut self.typed),
             _ => None,
         }
     }

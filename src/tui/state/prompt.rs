@@ -7,7 +7,6 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::line_editor::LineCursor;
 use std::ops::Range;
 
-pub(crate) use super::prompt_kind::LineKind;
 pub use super::prompt_kind::PromptKind;
 pub use crate::tui::toolkit::line_editor::{CursorMove, EDITS, Edit};
 
@@ -64,7 +63,7 @@ impl TypedLines {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Prompt {
-    kind: LineKind,
+    kind: PromptKind,
     text: String,
     cursor: LineCursor,
     error: String,
@@ -75,8 +74,6 @@ pub struct Prompt {
     recalled: Option<RecalledLine>,
     /// The text from this byte on is a suggestion: typing replaces it, and any other edit accepts it.
     suggested_from: Option<usize>,
-    /// The prompt was opened with initial text, such as `filter ` for the key `f`.
-    pub is_begun: bool,
     /// An existing file that is overwritten if the user enters its name now.
     pub may_write_over: Option<String>,
 }
@@ -98,10 +95,6 @@ struct RecalledLine {
 impl Prompt {
     /// Opens a prompt with initial text, and the cursor after it.
     pub fn open(kind: PromptKind, text: &str) -> Self {
-        Self::new(kind.current(), text)
-    }
-
-    pub(crate) fn new(kind: LineKind, text: &str) -> Self {
         let mut prompt = Self {
             kind,
             text: String::new(),
@@ -112,11 +105,10 @@ impl Prompt {
             completion: None,
             recalled: None,
             suggested_from: None,
-            is_begun: !text.is_empty(),
             may_write_over: None,
         };
         prompt.insert(text);
-        if matches!(kind, LineKind::Save | LineKind::Student) {
+        if matches!(kind, PromptKind::Save | PromptKind::Student) {
             prompt.suggested_from = Some(0);
         }
         prompt
@@ -130,10 +122,6 @@ impl Prompt {
     }
 
     pub fn kind(&self) -> PromptKind {
-        self.kind.released()
-    }
-
-    pub(crate) fn line_kind(&self) -> LineKind {
         self.kind
     }
 
@@ -197,7 +185,7 @@ impl Prompt {
     pub(crate) fn move_in_candidates(&mut self, down: bool) -> bool {
         // Down first inserts the highlighted candidate, as Tab does. In the save prompt, that candidate is already in
         // effect, so Down moves to the next one.
-        if down && self.kind != LineKind::Save {
+        if down && self.kind != PromptKind::Save {
             return self.complete();
         }
         let step = if down { 1 } else { self.candidates.len().saturating_sub(1) };
@@ -207,7 +195,7 @@ impl Prompt {
     /// The index of the candidate that is inserted, or else of the file name that is typed, or else 0.
     pub(crate) fn highlighted(&self) -> usize {
         let is_typed = |candidate: &Candidate| {
-            self.kind == LineKind::Save && candidate.text.eq_ignore_ascii_case(self.text.trim())
+            self.kind == PromptKind::Save && candidate.text.eq_ignore_ascii_case(self.text.trim())
         };
         self.chosen().or_else(|| self.candidates.iter().position(is_typed)).unwrap_or(0)
     }

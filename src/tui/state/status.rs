@@ -20,6 +20,8 @@ pub struct StatusLine {
     pub text: String,
     /// An invariant was violated, or something failed.
     pub is_alarm: bool,
+    topic: Option<StatusTopic>,
+    expiry: Option<StatusExpiry>,
 }
 
 /// Identifies a status line that other code has to recognise.
@@ -36,14 +38,6 @@ pub(crate) enum StatusTopic {
     Analysis,
 }
 
-/// The private state of the status line. [`StatusLine`] is a released type, and cannot get more fields.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct StatusDetails {
-    /// The topic, and the line that it applies to. A program may replace [`Ui::status`] directly.
-    topic: Option<(StatusTopic, StatusLine)>,
-    expiry: Option<StatusExpiry>,
-}
-
 /// When a status line is out of date.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct StatusExpiry {
@@ -53,15 +47,25 @@ struct StatusExpiry {
     leader: Option<NodeId>,
 }
 
+impl StatusLine {
+    pub(crate) fn new(text: String, topic: Option<StatusTopic>) -> Self {
+        Self { text, is_alarm: false, topic, expiry: None }
+    }
+
+    fn warning(text: String, topic: Option<StatusTopic>) -> Self {
+        Self { is_alarm: true, ..Self::new(text, topic) }
+    }
+}
+
 impl Ui {
     /// Sets the status line.
     pub fn say(&mut self, text: impl Into<String>) {
-        self.set_status(StatusLine { text: text.into(), is_alarm: false }, None);
+        self.status = Some(StatusLine::new(text.into(), None));
     }
 
     /// Sets the status line to a warning.
     pub fn warn(&mut self, text: impl Into<String>) {
-        self.set_status(StatusLine { text: text.into(), is_alarm: true }, None);
+        self.status = Some(StatusLine::warning(text.into(), None));
     }
 
     /// Shows a message of low priority, such as a hint. It never replaces another message. Returns whether it is shown.
@@ -75,10 +79,9 @@ impl Ui {
 
     /// Adds a clause to the status line, for news that must not replace what the line says.
     pub(crate) fn say_in_addition(&mut self, clause: &str) {
-        let topic = self.status_topic();
-        let Some(mut line) = self.status.take() else { return self.say(clause) };
+        let Some(line) = &mut self.status else { return self.say(clause) };
         line.text.extend(["; ", clause]);
-        self.set_status(line, topic);
+        line.expiry = None;
     }
 
     /// Why the task refused the last action, for its page to show. A message in the status line takes precedence, so
@@ -88,21 +91,14 @@ impl Ui {
     }
 
     pub(crate) fn say_about(&mut self, topic: StatusTopic, text: &str) {
-        self.set_status(StatusLine { text: text.to_owned(), is_alarm: false }, Some(topic));
+        self.status = Some(StatusLine::new(text.to_owned(), Some(topic)));
     }
 
     pub(crate) fn warn_about(&mut self, topic: StatusTopic, text: String) {
-        self.set_status(StatusLine { text, is_alarm: true }, Some(topic));
-    }
-
-    fn set_status(&mut self, line: StatusLine, topic: Option<StatusTopic>) {
-        let topic = topic.map(|topic| (topic, line.clone()));
-        self.status_details = StatusDetails { topic, expiry: None };
-        self.status = Some(line);
+        self.status = Some(StatusLine::warning(text, Some(topic)));
     }
 
     pub(crate) fn clear_status(&mut self) {
-        self.status_details = StatusDetails::default();
         self.status = None;
     }
 
@@ -111,20 +107,19 @@ impl Ui {
     }
 
     pub(crate) fn status_topic(&self) -> Option<StatusTopic> {
-        let (topic, line) = self.status_details.topic.as_ref()?;
-        (self.status.as_ref() == Some(line)).then_some(*topic)
+        self.status.as_ref()?.topic
     }
 
     /// Makes the status line expire. Call it when the run is about to advance without a key press.
     pub(crate) fn schedule_status_expiry(&mut self, now: u64, leader: Option<NodeId>) {
-        let Some(status) = &self.status else { return };
+        let Some(status) = &mut self.status else { return };
         let reading_time = READING_TIME_PER_COLUMN * u64::from(columns(&status.text));
         let deadline = now + NOTICING_TIME + reading_time;
-        self.status_details.expiry.get_or_insert(StatusExpiry { deadline, leader });
+        status.expiry.get_or_insert(StatusExpiry { deadline, leader });
     }
 
     pub(crate) fn clear_status_if_expired(&mut self, now: u64, leader: Option<NodeId>) {
-        let Some(expiry) = self.status_details.expiry else { return };
+        let Some(expiry) = self.status.as_ref().and_then(|status| status.expiry) else { return };
         if (now >= expiry.deadline || leader != expiry.leader) && !self.has_warning() {
             self.clear_status();
         }

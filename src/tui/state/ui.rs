@@ -14,13 +14,12 @@ use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
 use super::scene::SceneState;
-use super::status::{StatusDetails, StatusLine};
-use super::{AlarmDetails, DiagramChoice, LogSpace, Medium, Pane, PendingHandIn, released};
+use super::status::StatusLine;
+use super::{AlarmOverlay, DiagramChoice, LogSpace, Medium, Pane, PendingHandIn};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
 use crate::session::course::results::ProblemResult;
 use crate::session::saved::saving::SavedExtent;
-use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::why::{Answer, WhyQuestion};
@@ -37,7 +36,7 @@ pub const SERVERS_MAX: u64 = 9;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct OpenOverlay {
     /// `None`: nothing is open.
-    pub pane: Option<released::Pane>,
+    pub pane: Option<Pane>,
     /// Text typed into the overlay: a help search, or a lesson number.
     pub typed: String,
     /// What the user has asked a why-question about.
@@ -111,15 +110,6 @@ pub struct BranchEnd {
     pub leads: bool,
 }
 
-/// The invariants that one step violated.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct AlarmOverlay {
-    /// Never empty.
-    pub broken: Vec<Violation>,
-    /// The clock was running.
-    pub was_running: bool,
-}
-
 /// The window's state, apart from the simulation.
 ///
 /// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
@@ -158,9 +148,9 @@ pub struct Ui {
     /// The lecture's current minute. `None` until the lecturer first turns a page.
     pub minute: Option<u64>,
     /// The space reserved for the logs of the open play.
-    pub room: LogSpace,
-    /// The name of the play for which `room` was computed.
-    pub room_of: Option<String>,
+    pub log_space: LogSpace,
+    /// The name of the play for which `log_space` was computed.
+    pub(super) log_space_of: Option<String>,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
     pub(crate) log_panes: LogPanes,
@@ -178,11 +168,7 @@ pub struct Ui {
     pub be_read_up_to: Option<usize>,
     /// Violations that the user has not dismissed yet.
     pub alarm: Option<AlarmOverlay>,
-    pub(crate) alarm_details: AlarmDetails,
     pub opened: OpenOverlay,
-    /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`], whose type
-    /// cannot name a new overlay.
-    overlay: Option<Pane>,
     pub(crate) help: HelpState,
     /// The practice problem that the open lesson list offers to continue.
     pub(crate) unfinished_problem: Option<ProblemResult>,
@@ -207,7 +193,6 @@ pub struct Ui {
     pub walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
-    pub(super) status_details: StatusDetails,
 }
 
 impl Default for Ui {
@@ -233,8 +218,8 @@ impl Default for Ui {
             presents_zoomed: false,
             lecture: None,
             minute: None,
-            room: LogSpace::default(),
-            room_of: None,
+            log_space: LogSpace::default(),
+            log_space_of: None,
             text: TextState::default(),
             log_panes: LogPanes::default(),
             played: None,
@@ -244,10 +229,8 @@ impl Default for Ui {
             default_sheet_scroll: Scroll::default(),
             be_read_up_to: None,
             alarm: None,
-            alarm_details: AlarmDetails::default(),
             opened: OpenOverlay::default(),
             unfinished_problem: None,
-            overlay: None,
             help: HelpState::default(),
             prompt: None,
             follows_leader: true,
@@ -263,52 +246,43 @@ impl Default for Ui {
             walk: None,
             filter: FeedFilter::Off,
             status: None,
-            status_details: StatusDetails::default(),
         }
     }
 }
 
 impl Ui {
-    pub(crate) fn focused_pane(&self) -> Pane {
+    pub fn focused_pane(&self) -> Pane {
         self.focus
     }
 
-    pub(crate) fn focus_pane(&mut self, pane: Pane) {
+    pub fn focus_pane(&mut self, pane: Pane) {
         self.focus = pane;
     }
 
-    pub(crate) fn pane_scroll(&self, pane: Pane) -> Scroll {
+    pub fn pane_scroll(&self, pane: Pane) -> Scroll {
         match (pane, &self.log_panes.answers) {
             (Pane::Answers, Some(answers)) => answers.scroll,
             _ => self.cursors.scroll(pane),
         }
     }
 
-    pub(crate) fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
+    pub fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
         match (pane, &mut self.log_panes.answers) {
             (Pane::Answers, Some(answers)) => &mut answers.scroll,
             _ => self.cursors.scroll_mut(pane),
         }
     }
 
-    /// The overlay that a key has opened.
-    pub(crate) fn opened_pane(&self) -> Option<Pane> {
-        // The public field takes precedence, because a program may have changed it.
-        let released = self.opened.pane?;
-        Some(self.overlay.filter(|pane| pane.released() == released).unwrap_or(released.current()))
-    }
-
     /// Closes the overlay that a key has opened, and forgets its state.
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
         self.unfinished_problem = None;
-        self.overlay = None;
         self.help.reset();
     }
 
     /// The topmost overlay, which gets the reading column.
-    pub(crate) fn top_pane(&self) -> Option<Pane> {
-        if let Some(pane) = self.opened_pane() {
+    pub fn top_pane(&self) -> Option<Pane> {
+        if let Some(pane) = self.opened.pane {
             Some(pane)
         } else if self.alarm.is_some() {
             Some(Pane::Alarm)
@@ -347,7 +321,7 @@ impl Ui {
     pub(crate) fn pane_in_use(&self) -> Pane {
         match self.top_pane() {
             Some(Pane::Answers) => Pane::Answers,
-            _ => self.opened_pane().unwrap_or(self.focus),
+            _ => self.opened.pane.unwrap_or(self.focus),
         }
     }
 
@@ -387,7 +361,7 @@ impl Ui {
     }
 
     /// Clamps a pane's cursor, or moves it to the newest row if that is followed. Called before each frame.
-    pub(crate) fn fit_scroll(&mut self, pane: Pane, extent: Extent) {
+    pub fn fit_scroll(&mut self, pane: Pane, extent: Extent) {
         *self.pane_scroll_mut(pane) = self.visible_scroll(pane, extent);
     }
 
@@ -436,10 +410,9 @@ impl Ui {
     }
 
     /// Opens an overlay in the reading column, scrolled to the top.
-    pub(crate) fn open_pane(&mut self, pane: Pane) {
+    pub fn open_pane(&mut self, pane: Pane) {
         self.close_overlay();
-        self.overlay = Some(pane);
-        self.opened.pane = Some(pane.released());
+        self.opened.pane = Some(pane);
         *self.pane_scroll_mut(pane) = Scroll::default();
         *self.pane_scroll_mut(Pane::Text) = Scroll::default();
     }
@@ -461,7 +434,7 @@ impl Ui {
     /// Recalls the previous history line, or the next one if `newer`. Returns whether there is one.
     pub fn browse_history(&mut self, newer: bool) -> bool {
         let Some(mut prompt) = self.prompt.take() else { return false };
-        let has_moved = self.preferences.history(prompt.line_kind()).is_some_and(|history| {
+        let has_moved = self.preferences.history(prompt.kind()).is_some_and(|history| {
             if newer { prompt.newer(history) } else { prompt.older(history) }
         });
         self.prompt = Some(prompt);
@@ -475,7 +448,7 @@ impl Ui {
             self.log_panes.editor = None;
             return true;
         }
-        let had_overlay = self.opened_pane().is_some() || self.alarm.is_some();
+        let had_overlay = self.opened.pane.is_some() || self.alarm.is_some();
         self.close_overlay();
         // A user who opened something over an alarm has already read the alarm.
         self.alarm = None;

@@ -18,7 +18,7 @@ pub(super) const BRAILLE_BLANK: u32 = 0x2800;
 pub(super) const ROUNDING: f64 = 0.500_001;
 
 /// A point in dots: two per column, four per row. y grows downwards.
-pub type Point = (f64, f64);
+pub(crate) type Point = (f64, f64);
 
 /// Interpolates between two points.
 pub(crate) fn along(from: Point, to: Point, fraction: f64) -> Point {
@@ -73,19 +73,19 @@ impl Bounds {
 }
 
 /// A canvas that covers an area. Where several lines cross a cell, the kind of the last one wins.
-pub struct Dots<K> {
+pub(crate) struct Dots<K> {
     area: Rect,
     /// The dot bitmask and line kind of each cell, row by row.
     cells: Vec<(u8, Option<K>)>,
 }
 
 impl<K: Copy> Dots<K> {
-    pub fn new(area: Rect) -> Self {
+    pub(crate) fn new(area: Rect) -> Self {
         Self { area, cells: vec![(0, None); area.area() as usize] }
     }
 
     /// Sets one dot, unless it is outside the area.
-    pub fn dot(&mut self, (x, y): Point, kind: K) {
+    pub(crate) fn dot(&mut self, (x, y): Point, kind: K) {
         /// Braille bits: the left column from top to bottom, then the right one.
         const BITS: [[u8; 4]; 2] = [[0x01, 0x02, 0x04, 0x40], [0x08, 0x10, 0x20, 0x80]];
         let (width, height) = self.size();
@@ -100,7 +100,7 @@ impl<K: Copy> Dots<K> {
     }
 
     /// Draws a straight line, one dot per step along its longer axis, clipped to the area.
-    pub fn line(&mut self, from: Point, to: Point, kind: K) {
+    pub(crate) fn line(&mut self, from: Point, to: Point, kind: K) {
         let (dx, dy) = (to.0 - from.0, to.1 - from.1);
         let (width, height) = self.size();
         if dx.abs() >= dy.abs() {
@@ -117,7 +117,7 @@ impl<K: Copy> Dots<K> {
     }
 
     /// Renders the canvas. `appearance` gives each kind's style and its ASCII fallback.
-    pub fn draw(
+    pub(crate) fn draw(
         &self,
         appearance: impl Fn(K) -> (Style, char),
         theme: &Theme,

@@ -72,8 +72,6 @@ impl Edit {
 }
 
 /// The cursor of a text field. By default, it is at the end.
-///
-/// The cursor does not own the text, because the help's search text is a released public field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct LineCursor {
     bytes_after: usize,

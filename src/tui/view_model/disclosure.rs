@@ -77,7 +77,7 @@ impl Disclosure {
         // A saved run looks as it did live, even if it has notes.
         let has_texts = narrator.has_texts() && !narrator.is_saved_run();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
-        let is_lecture = ui.log_space().is_lecture;
+        let is_lecture = ui.log_space.is_lecture;
         Self {
             viewpoint,
             explanations,

@@ -5,7 +5,7 @@
 
 use super::{KeyRefusal, KeyResult, View};
 use crate::tui::state::layout::Layout;
-use crate::tui::state::{App, Modes, Ui};
+use crate::tui::state::{App, Mode, Ui};
 use crate::tui::toolkit::input::Key;
 use ratatui::layout::Position;
 
@@ -42,7 +42,7 @@ pub(crate) struct Layer {
     /// For a pane of the reading column, ask [`Ui::top_pane`], so that a covered pane gets no input.
     pub(crate) is_open: fn(&Ui) -> bool,
     /// Key modes that replace those of the panes, because the layer is a text field.
-    pub(crate) modes: Option<Modes>,
+    pub(crate) modes: Option<&'static [Mode]>,
     /// Gets a key before the keymap does.
     pub(crate) capture_key: fn(&mut App, Key) -> InputResult,
     /// May refuse a key that no layer has captured.

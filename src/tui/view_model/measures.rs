@@ -12,11 +12,11 @@ pub(crate) const PRESENTER_BOTTOM_HEIGHT_MIN: u16 = 9;
 impl View<'_> {
     /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
     pub(crate) fn server_rows(&self) -> usize {
-        self.cluster.node_count().max(self.ui.log_space().server_count)
+        self.cluster.node_count().max(self.ui.log_space.server_count)
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.
-    pub(crate) fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
+    pub fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
         if pane == Pane::Network
             && let Some(list) = self.list_beside_ring(layout)
         {

@@ -5,26 +5,26 @@ use super::sheet::Sheet;
 use crate::raft::ids::{Index, NodeId, Tick};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::explain::why::EventHistory;
-use crate::tui::state::{Mode, Modes, Pane, Subject, Ui, modes};
+use crate::tui::state::{Mode, Pane, Subject, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
 /// The definition of a pane: its name and its callbacks.
-pub(crate) struct PaneRow {
-    pub(crate) pane: Pane,
+pub struct PaneRow {
+    pub pane: Pane,
     /// The name in its heading.
     pub(crate) name: &'static str,
     /// The key modes while it is on top, highest priority first.
-    pub(crate) modes: Modes,
+    pub modes: &'static [Mode],
     /// Builds the contents of a text pane. If set, `title`, `rows`, `draw` and `hit` are not needed.
     pub(crate) sheet: Option<fn(&View<'_>) -> Sheet>,
     /// Builds the heading's caption and counter for a given width.
-    pub(crate) title: fn(&View<'_>, u16) -> Heading,
+    pub title: fn(&View<'_>, u16) -> Heading,
     /// Returns the length of the pane's list, and how many rows fit in an area.
     pub(crate) rows: fn(&View<'_>, Rect) -> Extent,
-    pub(crate) draw: fn(&View<'_>, Rect, &mut Buffer),
+    pub draw: fn(&View<'_>, Rect, &mut Buffer),
     /// The target of a click in its area. With `None`, the click only focuses the pane.
     pub(crate) hit: fn(&View<'_>, Rect, Position) -> Option<Target>,
     /// Applies a motion, given the number of servers. Returns whether anything moved.
@@ -42,10 +42,10 @@ pub(crate) struct PaneRow {
 }
 
 /// The defaults for a pane's definition.
-pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
+pub const PANE_DEFAULTS: PaneRow = PaneRow {
     pane: Pane::Logs,
     name: "",
-    modes: modes![
+    modes: &[
         Mode::Question,
         Mode::Unanswered,
         Mode::Answered,

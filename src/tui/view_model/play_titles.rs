@@ -44,6 +44,6 @@ pub(crate) fn named(name: &str) -> Option<&'static ListedPlay> {
 }
 
 /// The title of the play with this name.
-pub fn title_of(name: &str) -> Option<String> {
+pub(crate) fn title_of(name: &str) -> Option<String> {
     named(name).map(|listed| listed.title.clone())
 }

@@ -28,9 +28,8 @@ use crate::sim::play::pointing::Pointer;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
-use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::tick_clock::ClockReading;
-use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
+use crate::tui::state::{DiagramChoice, Mode, Pane, Ui};
 use crate::tui::toolkit::theme::Theme;
 use std::cell::{Cell, OnceCell};
 
@@ -69,7 +68,6 @@ pub struct View<'a> {
     page_subject: OnceCell<Option<PageSubject>>,
     pub(super) shortened: shorten::Shortened,
     pub(super) modes: OnceCell<Vec<Mode>>,
-    pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
     pub(super) ignores_overlays: bool,
 }
@@ -86,7 +84,7 @@ impl<'a> View<'a> {
         let facts = simulation.facts();
         let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
         let played = ui.played.as_ref().filter(|played| played.is_played());
-        let playing_as = played.map(PlayedServer::role_play);
+        let playing_as = played.map(|played| &played.role_play);
         Self {
             simulation,
             ui,
@@ -112,7 +110,6 @@ impl<'a> View<'a> {
             page_subject: OnceCell::new(),
             shortened: shorten::Shortened::default(),
             modes: OnceCell::new(),
-            released_modes: OnceCell::new(),
             ignores_overlays: false,
         }
     }
@@ -139,7 +136,7 @@ impl<'a> View<'a> {
 
     /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.
     #[must_use]
-    pub(crate) fn without_overlays(&self) -> View<'a> {
+    pub fn without_overlays(&self) -> View<'a> {
         View {
             ignores_overlays: true,
             ..View::new(self.simulation, self.ui, self.panes, self.keymap, self.layers)
@@ -159,7 +156,7 @@ impl<'a> View<'a> {
     }
 
     /// The overlay in the reading column.
-    pub(crate) fn top_pane(&self) -> Option<Pane> {
+    pub fn top_pane(&self) -> Option<Pane> {
         if self.ignores_overlays { None } else { self.ui.top_pane() }
     }
 
@@ -239,7 +236,7 @@ impl<'a> View<'a> {
     }
 
     /// The message in flight that keys act on.
-    pub(crate) fn focused_message(&self) -> Option<&'a InFlight> {
+    pub fn focused_message(&self) -> Option<&'a InFlight> {
         if self.ui.focused_pane() == Pane::Network { self.selected_message() } else { None }
     }
 
@@ -461,7 +458,7 @@ impl<'a> View<'a> {
 
     /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the
     /// subject, the one that repairs a log, the selected one, and that of the highest term.
-    pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
+    pub fn shown_leader(&self) -> Option<NodeView<'a>> {
         let link = self.subject().and_then(FrameSubject::request_link);
         let requester = link.and_then(|(requester, _)| self.cluster.node(requester));
         if let Some(leader) = requester.filter(|node| node.role() == Some(Role::Leader)) {

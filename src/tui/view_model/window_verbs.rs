@@ -18,9 +18,9 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::{first_word, path};
 use crate::tui::state::prompt::Candidate;
 
-/// The window verbs in alphabetical order, with their usual arguments and their descriptions. The array's length is
-/// part of the public API, so the remaining verbs are in `all_window_verbs`.
-pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
+/// The window verbs in alphabetical order, with their usual arguments and their descriptions.
+pub const WINDOW_VERBS: &[(&str, &str, &str)] = &[
+    ("chaos", "[on|off]", "Causes random faults and requests while you run or step the clock."),
     (
         "filter",
         "KIND",
@@ -31,8 +31,14 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
         "CONDITION",
         "Finds the shortest path, without any ticks, to a state where the condition holds, and takes it.",
     ),
+    ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
     ("help", "[WORDS]", "Shows the help, with search."),
     ("lessons", "", "Lists lessons, challenges and plays; Enter opens one."),
+    (
+        "logs",
+        "LOGS",
+        "Starts from your own logs, such as `logs 1 1 2 / 1 1 / 1`, and answers the exam questions about them.",
+    ),
     (
         "new",
         "[SETTINGS]",
@@ -44,6 +50,13 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
         "Opens a play that comes with the program, or a file; u at its start goes back to this run.",
     ),
     (
+        "plan",
+        "[on|off]",
+        "Shows or hides a lecture's elapsed time, beside the plan for its chapter.",
+    ),
+    ("practice", "[NUMBER]", "Opens a generated exam problem; without a number, a random one."),
+    ("reload", "", "Reads the open play's file again, and keeps your place in it."),
+    (
         "rules",
         "",
         "Lists the rules of Raft, each with its play. There you can switch a rule off, or on again.",
@@ -54,37 +67,15 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
         "Lists the invariants: which hold, and which were violated, by which server, when, and with which rules off.",
     ),
     ("save", "NAME", "Saves the run, or this moment as a picture; without a name, asks for one."),
+    ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
+    (
+        "textbook",
+        "[SETTINGS|off]",
+        "Restarts this cluster with only what Figure 2 of the paper says; `new` stays in this mode until `textbook off`.",
+    ),
+    ("theme", "NAME", "Sets the colours, such as dark or light."),
     ("why", "NODE", "Explains why something is so, what is missing, and what could be done."),
 ];
-
-/// Returns every window verb: [`WINDOW_VERBS`] and the rest. Add new verbs here.
-pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static str, &'static str)>
-{
-    let logs = (
-        "logs",
-        "LOGS",
-        "Starts from your own logs, such as `logs 1 1 2 / 1 1 / 1`, and answers the exam questions about them.",
-    );
-    WINDOW_VERBS.into_iter().chain([
-        ("chaos", "[on|off]", "Causes random faults and requests while you run or step the clock."),
-        ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
-        logs,
-        (
-            "plan",
-            "[on|off]",
-            "Shows or hides a lecture's elapsed time, beside the plan for its chapter.",
-        ),
-        ("practice", "[NUMBER]", "Opens a generated exam problem; without a number, a random one."),
-        ("reload", "", "Reads the open play's file again, and keeps your place in it."),
-        ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
-        (
-            "textbook",
-            "[SETTINGS|off]",
-            "Restarts this cluster with only what Figure 2 of the paper says; `new` stays in this mode until `textbook off`.",
-        ),
-        ("theme", "NAME", "Sets the colours, such as dark or light."),
-    ])
-}
 
 /// The words that may follow `why`, with their descriptions.
 const WHY_TOPICS: [(&str, &str); 6] = [
@@ -212,7 +203,7 @@ pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
 /// The verb of the play language or of the window that a misspelled word resembles.
 pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
     let language_verbs = verbs().map(|verb| verb.word);
-    let window_verbs = all_window_verbs().map(|(word, ..)| word);
+    let window_verbs = WINDOW_VERBS.iter().copied().map(|(word, ..)| word);
     let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);
     nearest(word, all_verbs)
 }
@@ -312,7 +303,7 @@ pub fn complete(line: &str, cursor: usize, node_count: usize) -> Vec<Candidate> 
     let words: Vec<&str> = finished_words.split_whitespace().collect();
     match words[..] {
         [] => {
-            for (verb, _, description) in all_window_verbs() {
+            for (verb, _, description) in WINDOW_VERBS {
                 offer(verb, description);
             }
         }

@@ -5,11 +5,11 @@ use crate::support::choices::Choices;
 use crate::support::choices::random;
 use granary::cluster::Setup;
 use granary::session::Simulation;
-use granary::tui::decode::Decoder;
-use granary::tui::input::{Input, PASTE_MAX};
-use granary::tui::keymap::meaning;
-use granary::tui::panes::PANES;
-use granary::tui::update::App;
+use granary::tui::screen::panes::PANES;
+use granary::tui::state::App;
+use granary::tui::toolkit::input::decode::Decoder;
+use granary::tui::toolkit::input::{Input, PASTE_MAX};
+use granary::tui::view_model::keymap::meaning;
 
 const EXECUTIONS: usize = 30_000;
 

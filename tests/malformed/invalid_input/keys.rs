@@ -1,8 +1,8 @@
 //! Invalid terminal input: the corpus of keys, and floods that arrive in chunks.
 
 use crate::malformed::invalid_input::{assert_cheap, replay};
-use granary::tui::decode::Decoder;
-use granary::tui::input::{Input, Key, PASTE_MAX};
+use granary::tui::toolkit::input::decode::Decoder;
+use granary::tui::toolkit::input::{Input, Key, PASTE_MAX};
 
 /// The size of one read.
 const PIECE: usize = 4096;

@@ -13,7 +13,7 @@ use granary::log::{Entry, HardState, Payload};
 use granary::play::parse_bytes;
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::transport::wire::decode;
-use granary::tui::decode::Decoder;
+use granary::tui::toolkit::input::decode::Decoder;
 use std::fs;
 
 /// The environment variable that names a child's case.

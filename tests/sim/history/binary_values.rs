@@ -63,7 +63,7 @@ fn after_writes(setup: Setup, writes: &[(&[u8], &[u8])]) -> TestWindow {
     window.line("elect s1; settle");
     for &(key, value) in writes {
         let request = Request::Set { key: key.into(), value: value.into() };
-        window.app.simulation.begin(Action::Submit(RequestTarget::Leader, request));
+        window.app.simulation.queue_action(Action::Submit(RequestTarget::Leader, request));
         window.app.simulation.run_until_idle();
         window.line("settle");
     }

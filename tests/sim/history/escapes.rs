@@ -25,7 +25,7 @@ fn with_value(value: &str) -> TestWindow {
         panic!("it is a write");
     };
     let request = Request::Set { key: b"k\x1b".as_slice().into(), value: value.as_bytes().into() };
-    window.app.simulation.begin(Action::Submit(*target, request));
+    window.app.simulation.queue_action(Action::Submit(*target, request));
     window.app.simulation.run_until_idle();
     window.line("settle");
     window

@@ -49,7 +49,7 @@ fn state_of(session: &Simulation) -> State {
         servers: view.nodes().map(state_line).collect(),
         flights: view.messages_in_flight().cloned().collect(),
         is_in_past: session.is_in_past(),
-        end_tick: session.end_tick(),
+        end_tick: session.history().end_tick(),
         lost_count: session.feed().lost().len(),
         marks: session.history().marks().map(|(name, _)| name.to_owned()).collect(),
     }

@@ -20,8 +20,8 @@ use granary::session::{
     At, BUDGET, Failure, NoObserver, Run, ShippedPlay, Simulation, StatementOutcome, Verdict,
     run_play, shipped_play,
 };
-use granary::tui::terminal::files;
-use granary::tui::update::ExportError;
+use granary::tui::app::handlers::export::ExportError;
+use granary::tui::frontends::terminal::files;
 
 /// The state that must survive: tick, trace hash, servers and messages in flight.
 fn state_text(view: ClusterView<'_>) -> String {
@@ -75,7 +75,7 @@ fn assert_saves(simulation: &Simulation) {
     let mut ended = simulation.clone();
     ended.stop();
     if ended.view().is_mid_tick() {
-        ended.begin(granary::cluster::Action::Tick(0));
+        ended.queue_action(granary::cluster::Action::Tick(0));
         ended.run_until_idle();
     }
     let text = play_text(simulation, "saved").expect("the path can be made again");
@@ -283,7 +283,7 @@ fn a_saved_run_keeps_the_header_and_name_of_its_play() {
     let play = play_of(shipped.text);
     let mut simulation = Simulation::open(OpenPlay::new("figure-7", play.clone()));
     let mut guard = LoopGuard::new("the end of the play");
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         guard.count();
         simulation.run_until_idle();
     }
@@ -524,7 +524,7 @@ fn notes_are_saved_where_they_were_shown() {
 /// Writes the whole session, and restores it.
 fn restored(simulation: &mut Simulation) -> Simulation {
     simulation.journal.forget();
-    let Some(FileChange::Whole(text)) = simulation.write_down() else {
+    let Some(FileChange::Whole(text)) = simulation.take_file_change() else {
         panic!("nothing is written down");
     };
     let mut again =
@@ -546,7 +546,7 @@ fn any_random_run_is_restored_from_its_session() {
 
 /// Updates the session file, as the window does with each frame.
 fn write_to(file: &mut String, simulation: &mut Simulation) {
-    match simulation.write_down() {
+    match simulation.take_file_change() {
         Some(FileChange::Whole(text)) => *file = text,
         Some(FileChange::Tail { from, text }) => file.replace_range(from.., &text),
         None => {}
@@ -559,7 +559,7 @@ fn assert_restores(simulation: &Simulation, file: &str) {
     again.finish_opening().unwrap_or_else(|why| panic!("{why}:\n{file}"));
     assert_eq!(state_text(again.view()), state_text(simulation.view()), "{file}");
     assert_eq!(again.is_in_past(), simulation.is_in_past(), "{file}");
-    assert_eq!(again.end_tick(), simulation.end_tick(), "{file}");
+    assert_eq!(again.history().end_tick(), simulation.history().end_tick(), "{file}");
     let branches = |simulation: &Simulation| simulation.history().tree().branch_count();
     assert!(branches(&again) <= branches(simulation), "{file}");
     assert!(simulation.feed().lost().eq(again.feed().lost()), "{file}");
@@ -578,7 +578,7 @@ fn assert_restores(simulation: &Simulation, file: &str) {
     assert!(is_fine, "{verdict:?}\n{file}");
     let mut ended = simulation.clone();
     if ended.view().is_mid_tick() {
-        ended.begin(granary::cluster::Action::Tick(0));
+        ended.queue_action(granary::cluster::Action::Tick(0));
         ended.run_until_idle();
     }
     assert_eq!(state_text(ran.view()), state_text(ended.view()), "{file}");
@@ -639,9 +639,9 @@ fn a_running_clock_takes_one_line_of_the_session_however_long_it_runs() {
     let mut simulation = Simulation::new(Setup { nodes: 3, ..Setup::default() });
     let mut most = 0;
     for _ in 0..3000 {
-        simulation.pass_ticks(40).expect("on");
+        simulation.queue_auto_ticks(40).expect("on");
         simulation.run_until_idle();
-        if let Some(FileChange::Tail { text, .. }) = simulation.write_down() {
+        if let Some(FileChange::Tail { text, .. }) = simulation.take_file_change() {
             most = most.max(text.len());
         }
     }
@@ -656,7 +656,7 @@ fn a_running_clock_takes_one_line_of_the_session_however_long_it_runs() {
 fn a_restored_running_clock_shows_only_the_newest_lost_messages() {
     let mut simulation = after(&["elect s1; flush", "set loss 60"]);
     for _ in 0..4 {
-        simulation.pass_ticks(10).expect("on");
+        simulation.queue_auto_ticks(10).expect("on");
         simulation.run_until_idle();
     }
     let again = restored(&mut simulation);
@@ -688,7 +688,7 @@ fn a_restored_play_continues_where_it_was_left() {
     let play = play_of(shipped_play("figure-7").expect("it is shipped").text);
     let mut simulation = Simulation::open(OpenPlay::new("figure-7", play));
     for _ in 0..9 {
-        simulation.begin_next_of_play();
+        simulation.queue_next_statement();
         simulation.run_until_idle();
     }
     let again = restored(&mut simulation);
@@ -697,8 +697,8 @@ fn a_restored_play_continues_where_it_was_left() {
         |simulation: &Simulation| simulation.play().map(|(open, begun)| (open.name.clone(), begun));
     assert_eq!(position(&again), position(&simulation));
     assert_eq!(
-        again.next_of_play().map(|next| &next.what),
-        simulation.next_of_play().map(|next| &next.what)
+        again.narrator().next_statement().map(|next| &next.what),
+        simulation.narrator().next_statement().map(|next| &next.what)
     );
 }
 
@@ -706,11 +706,14 @@ fn a_restored_play_continues_where_it_was_left() {
 fn a_restored_lecture_is_at_the_same_text() {
     let mut simulation = shipped_play("lecture").and_then(ShippedPlay::open).map(Simulation::open);
     let simulation = simulation.as_mut().expect("it is there");
-    let all = simulation.texts().expect("it has texts").all;
+    let all = simulation.text_counts().expect("it has texts").all;
     for number in (1..=all).step_by(8).chain([all]) {
-        simulation.go_on_to_text(number);
+        simulation.skip_to_text(number);
         let again = restored(simulation);
-        assert_eq!((again.page(), again.texts()), (simulation.page(), simulation.texts()));
+        assert_eq!(
+            (again.page(), again.text_counts()),
+            (simulation.page(), simulation.text_counts())
+        );
     }
 }
 
@@ -726,7 +729,7 @@ fn a_long_play_is_opened_and_restored_in_linear_time() {
         let opened = cpu_seconds();
         let again = restored(&mut simulation);
         assert_eq!(state_text(again.view()), state_text(simulation.view()));
-        assert_eq!(again.next_of_play(), None);
+        assert_eq!(again.narrator().next_statement(), None);
         [opened - begun, cpu_seconds() - opened]
     };
     assert_cost_below("a play that is 10 times as long", 40.0, || {
@@ -754,7 +757,7 @@ fn a_play_with_many_texts_is_opened_in_linear_time() {
 #[test]
 fn a_session_truncated_at_any_byte_after_its_header_still_opens() {
     let mut simulation = after(&["elect s1; flush", "tick 30", "submit set x 1"]);
-    let Some(FileChange::Whole(text)) = simulation.write_down() else {
+    let Some(FileChange::Whole(text)) = simulation.take_file_change() else {
         panic!("nothing is written down");
     };
     let begin = text.find("reset counters\n").expect("the header ends") + 15;
@@ -766,7 +769,7 @@ fn a_session_truncated_at_any_byte_after_its_header_still_opens() {
 
 #[test]
 fn a_statement_appended_to_a_session_needs_no_line_end() {
-    let Some(FileChange::Whole(text)) = after(&["tick 30"]).write_down() else {
+    let Some(FileChange::Whole(text)) = after(&["tick 30"]).take_file_change() else {
         panic!("nothing is written down");
     };
     let steps_in = |text: &str| {
@@ -808,7 +811,7 @@ fn a_branch_from_the_last_good_moment_can_be_replayed_and_saved() {
         let broken: Vec<_> = simulation.violations().iter().map(|one| one.invariant).collect();
         for invariant in broken {
             let mut other = simulation.clone();
-            assert!(other.go_to_last_good(invariant).expect("it was there"));
+            assert!(other.go_before_violation(invariant).expect("it was there"));
             mid_tick += usize::from(other.view().is_mid_tick());
             for line in ["load 1", "tick 3"] {
                 run_line(&mut other, line);
@@ -843,7 +846,7 @@ fn acting_after_a_replay_of_real_servers_makes_them_run_on_their_own() {
     simulation.open_at(At::End);
     simulation.finish_opening().expect("the play runs to its end");
     assert_eq!(simulation.view().leader(), None, "nothing happens by itself");
-    simulation.begin(granary::cluster::Action::Tick(40));
+    simulation.queue_action(granary::cluster::Action::Tick(40));
     simulation.run_until_idle();
     assert!(simulation.view().leader().is_some());
 }
@@ -856,9 +859,9 @@ fn following_real_servers_pauses_in_the_past_and_resumes_at_the_end() {
     simulation.join_servers("/granary");
     let live = |simulation: &mut Simulation, ticks: u64| {
         let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
-        simulation.hear_servers(News { actions, ..News::default() });
-        simulation.follow_servers(usize::MAX);
-        (simulation.view().now().0, simulation.is_live(), simulation.to_come())
+        simulation.receive_server_news(News { actions, ..News::default() });
+        simulation.replay_server_actions(usize::MAX);
+        (simulation.view().now().0, simulation.is_live(), simulation.server_backlog())
     };
     assert_eq!(live(&mut simulation, 5), (5, true, Some(0)));
     simulation.tick_back().expect("there is a moment before");
@@ -880,7 +883,7 @@ fn following_real_servers_for_long_keeps_memory_and_session_size_bounded() {
     let mut simulation = Simulation::new(Setup { sync_ticks: 1_000_000, ..Setup::default() });
     simulation.join_servers("/granary");
     let on = |node: u64, action| Action::Node(NodeSelector::These(vec![NodeId(node)]), action);
-    simulation.hear_servers(News {
+    simulation.receive_server_news(News {
         actions: vec![Action::Node(NodeSelector::All, NodeAction::Clock(0))],
         ..News::default()
     });
@@ -895,10 +898,10 @@ fn following_real_servers_for_long_keeps_memory_and_session_size_bounded() {
                 if place % 9 == 1 { NodeAction::Pause } else { NodeAction::Resume },
             ),
         });
-        simulation.hear_servers(News { actions: actions.collect(), ..News::default() });
-        simulation.follow_servers(usize::MAX);
+        simulation.receive_server_news(News { actions: actions.collect(), ..News::default() });
+        simulation.replay_server_actions(usize::MAX);
         most = most.max(simulation.history().bytes());
-        if let Some(FileChange::Whole(text)) = simulation.write_down() {
+        if let Some(FileChange::Whole(text)) = simulation.take_file_change() {
             assert_eq!(folder_of_servers(&text), Some("/granary"));
             written += text.len();
         }

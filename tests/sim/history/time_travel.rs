@@ -245,7 +245,7 @@ fn a_running_clock_stops_when_memory_is_full() {
     let mut simulation = after(&["elect s1; settle", "load 1"]);
     simulation.set_bytes_max(4 << 20);
     let full = (0..20_000).find_map(|_| {
-        simulation.pass_ticks(10).expect("time passes");
+        simulation.queue_auto_ticks(10).expect("time passes");
         // The window also checks memory only after finishing its work.
         simulation.run_until_idle();
         simulation.stop_if_full()
@@ -372,7 +372,7 @@ fn consecutive_ticks_share_one_record_however_they_were_requested() {
     // Ticks of a running clock, or of one `until`, are undone together.
     let mut simulation = after(&["elect s1", "until s1 term=2 max 900"]);
     for _ in 0..100 {
-        simulation.pass_ticks(7).expect("on");
+        simulation.queue_auto_ticks(7).expect("on");
         simulation.run_until_idle();
     }
     assert_eq!((records(&simulation), simulation.view().now().0), (3, 1600));

@@ -6,8 +6,8 @@ mod screens;
 use crate::support::cli::read_package_file;
 use crate::support::golden::{check_picture, is_writing};
 use crate::support::play_files::files_below;
-use granary::tui::manual::PAGES;
-use granary::tui::theme::Palette;
+use granary::tui::features::help::search::manual::PAGES;
+use granary::tui::toolkit::theme::Palette;
 use std::collections::BTreeSet;
 
 fn check_both_themes(name: &str, mut draw: impl FnMut(Palette) -> String) {

@@ -2,8 +2,8 @@
 
 use super::check_both_themes;
 use crate::structure::layers::imports_from;
-use granary::tui::svg::DefaultColors;
-use granary::tui::theme::Palette;
+use granary::tui::toolkit::svg::DefaultColors;
+use granary::tui::toolkit::theme::Palette;
 use std::fmt::Write;
 
 struct Part {

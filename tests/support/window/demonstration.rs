@@ -3,7 +3,7 @@
 
 use crate::support::window::TestWindow;
 use granary::cluster::ClusterView;
-use granary::tui::input::{Key, KeyCode};
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 const WRITES: [&str; 5] = ["user=alice", "city=paris", "balance=100", "x=1", "user=dominique"];
 /// The time that a tick takes on the window's clock, in microseconds. Messages in the bottom line expire by it.

@@ -7,7 +7,7 @@ use granary::session::{Page, ShippedPlay, shipped_play};
 /// The contents of the reading area, as one line.
 pub fn reading_text(window: &mut TestWindow) -> String {
     let (layout, frame) = (window.layout(), window.frame());
-    let area = layout.reading.expect("there is a text");
+    let area = layout.reading_area.expect("there is a text");
     let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
     let lines: Vec<String> = (area.top() + 1..area.bottom()).map(line).collect();
     in_one_line(&lines.join(" ").replace('▌', " "))
@@ -26,7 +26,7 @@ pub fn assert_reads(window: &mut TestWindow, words: &str) {
 /// A lesson or a challenge at one of its tasks.
 pub fn at_task(name: &str, place: usize) -> TestWindow {
     let mut window = TestWindow::shipped(name);
-    window.app.simulation.go_on_after(place);
+    window.app.simulation.play_through(place);
     assert_eq!(window.app.simulation.page(), Some(Page::Task(place)), "{name}");
     window
 }

@@ -2,9 +2,10 @@
 
 use crate::support::window::frame_text::text;
 use granary::session::{LessonProgress, Simulation};
-use granary::tui::decode::Decoder;
-use granary::tui::update::{App, ExportError};
-use granary::tui::window::{Device, Window};
+use granary::tui::app::handlers::export::ExportError;
+use granary::tui::frontends::window::{Device, Window};
+use granary::tui::state::App;
+use granary::tui::toolkit::input::decode::Decoder;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::cell::Cell;

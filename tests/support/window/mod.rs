@@ -19,11 +19,11 @@ use granary::ids::NodeId;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{Page, ShippedPlay, Simulation, shipped_play};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::layout::Layout;
-use granary::tui::print;
-use granary::tui::theme::{Palette, Theme};
-use granary::tui::update::{App, LoopRequest};
+use granary::tui::app::frame;
+use granary::tui::state::layout::Layout;
+use granary::tui::state::{App, LoopRequest};
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::buffer::Buffer;
 
 /// The number of steps that the event loop runs at once.
@@ -172,7 +172,7 @@ impl TestWindow {
                 self.press(key);
                 continue;
             }
-            let typed = self.app.ui.prompt.as_ref().map(granary::tui::prompt::Prompt::text);
+            let typed = self.app.ui.prompt.as_ref().map(granary::tui::state::prompt::Prompt::text);
             if typed.is_some_and(|text| !text.is_empty() && !text.ends_with(' ')) {
                 self.press(Key::char(' '));
             }
@@ -209,7 +209,7 @@ impl TestWindow {
     }
 
     pub fn is_at_end_of_play(&self) -> bool {
-        self.app.simulation.next_of_play().is_none()
+        self.app.simulation.narrator().next_statement().is_none()
     }
 
     /// Enters `line` at the prompt, and runs it.
@@ -250,11 +250,11 @@ impl TestWindow {
 
     /// The layout of the next frame.
     pub fn layout(&mut self) -> Layout {
-        self.app.prepare_frame(self.size.0, self.size.1)
+        self.app.lay_out_frame(self.size.0, self.size.1)
     }
 
     pub fn frame(&mut self) -> Buffer {
-        print::frame(&mut self.app, self.size)
+        frame::frame(&mut self.app, self.size)
     }
 
     /// The frame's text.
@@ -273,7 +273,7 @@ impl TestWindow {
     /// The contents of the reading column, as one line.
     pub fn reading_column(&mut self) -> String {
         let (layout, frame) = (self.layout(), self.frame());
-        let area = layout.offers.union(layout.reading.unwrap_or(layout.offers));
+        let area = layout.completions.union(layout.reading_area.unwrap_or(layout.completions));
         let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
         let lines: Vec<String> = (area.top()..area.bottom()).map(line).collect();
         lines.join(" ").split_whitespace().collect::<Vec<_>>().join(" ")

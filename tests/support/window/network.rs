@@ -2,8 +2,8 @@
 
 use crate::support::card_reader::{Card, cards_in};
 use crate::support::window::TestWindow;
-use granary::tui::panes::Pane;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 /// The lines of the Network pane.
 pub fn network_lines(window: &mut TestWindow) -> Vec<String> {

@@ -4,6 +4,13 @@ use crate::support::window::TestWindow;
 use granary::cluster::Setup;
 use granary::ids::NodeId;
 use granary::session::Simulation;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::screen::panes::PANES;
+use granary::tui::state::layout::{
+    Band, Layout, LayoutNeeds, ReadingKind, ReadingSpace, SizeClass,
+};
+use granary::tui::state::{Mode, Pane};
+use std::collections::BTreeSet;
 
 /// s4 is killed, s5 is a stale leader, cut off in term 3, and s3 leads term 4.
 pub const SAME_MOMENT: &str = "elect s1; settle; submit set x 1; submit set y 1; settle; \
@@ -75,4 +82,26 @@ pub fn with_stored_key() -> TestWindow {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; submit x=5; settle");
     window
+}
+
+/// Every mode that a pane or a key names.
+pub fn all_modes() -> BTreeSet<Mode> {
+    let of_panes = PANES.iter().flat_map(|row| row.modes);
+    of_panes.chain(BINDINGS.iter().flat_map(|row| row.modes)).copied().collect()
+}
+
+/// The layout of a window that shows no request, and the Time pane if it is wide.
+pub fn plain_layout(size: (u16, u16), servers: usize, reading: ReadingSpace) -> Layout {
+    let has_time = SizeClass::of(size.0, size.1) >= SizeClass::Wide;
+    let needs = LayoutNeeds {
+        servers,
+        reading,
+        zoom: None,
+        stores: false,
+        diagram: has_time.then_some(Pane::Time),
+        has_request: false,
+        reading_kind: ReadingKind::Other,
+        band: Band::Unwanted,
+    };
+    Layout::of(size, &needs)
 }

@@ -28,7 +28,7 @@ pub fn assert_is_reproduced(window: &TestWindow, file: Option<&str>) {
 
 /// Updates the session's file, as each frame does.
 pub fn write_session(window: &mut TestWindow, file: &mut String) {
-    match window.app.simulation.write_down() {
+    match window.app.simulation.take_file_change() {
         Some(FileChange::Whole(text)) => *file = text,
         Some(FileChange::Tail { from, text }) => file.replace_range(from.., &text),
         None => {}

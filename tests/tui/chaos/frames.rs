@@ -9,7 +9,7 @@ use granary::cluster::NodeView;
 use granary::log::Entry;
 use granary::log::wire::decode_command;
 use granary::node::Role;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use std::collections::{BTreeMap, BTreeSet};
 
 const SIZES: [(u16, u16); 5] = [(60, 20), (80, 24), (120, 30), (120, 40), (200, 45)];

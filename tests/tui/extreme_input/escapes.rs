@@ -10,11 +10,12 @@ use granary::cluster::Setup;
 use granary::cluster::action::{Action, Request, RequestTarget};
 use granary::play::{Instruction, Play, Statement};
 use granary::session::simulation::OpenPlay;
-use granary::tui::draw::draw;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::pen::columns;
-use granary::tui::print::{frame_lines, write_changes};
-use granary::tui::view::View;
+use granary::tui::app::frame::frame_lines;
+use granary::tui::screen::draw::draw;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
+use granary::tui::toolkit::pen::columns;
+use granary::tui::toolkit::print::write_changes;
+use granary::tui::view_model::View;
 
 const SIZES: [(u16, u16); 3] = [(120, 40), (80, 24), (60, 20)];
 

@@ -3,14 +3,13 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::LESSON;
+use crate::support::window::scenarios::all_modes;
 use granary::ids::Tick;
-use granary::tui::decode::Decoder;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::keymap::{BINDINGS, Mode};
-use granary::tui::panes::Pane;
-use granary::tui::prompt::LINE_MAX;
-use granary::tui::ui::OpenOverlay;
-use granary::tui::update::LoopRequest;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::state::prompt::LINE_MAX;
+use granary::tui::state::{LoopRequest, Mode, OpenOverlay, Pane};
+use granary::tui::toolkit::input::decode::Decoder;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 use std::collections::BTreeSet;
 
 /// One minute at a thousand keys per second.
@@ -153,10 +152,11 @@ fn in_mode(mode: Mode) -> TestWindow {
         Mode::Of(Pane::Help) => "?",
         Mode::Of(Pane::Lessons) => "L",
         Mode::Of(Pane::Actions) => "A",
-        // The answers about the user's logs are reported as this pane.
-        Mode::Of(Pane::Details) => "I11/1/1 Enter",
+        Mode::Of(Pane::Answers) => "I11/1/1 Enter",
         Mode::Of(pane) => panic!("{pane:?} has no keys of its own"),
         Mode::Prompt => ":",
+        Mode::Search => "t Tab Tab / vote Enter",
+        Mode::Editor => "I",
     };
     window.keys(keys);
     window
@@ -173,7 +173,7 @@ fn a_frame_can_be_drawn_after_every_key_in_every_mode() {
         .chain(('a'..='z').map(|letter| Key::char(letter).with_alt()))
         .chain([KeyCode::Insert, KeyCode::Delete, KeyCode::Home, KeyCode::End].map(Key::plain))
         .collect();
-    for mode in Mode::all() {
+    for mode in all_modes() {
         let begun = in_mode(mode);
         for key in &keys {
             let mut window = TestWindow { app: begun.app.clone(), size: begun.size };

@@ -5,9 +5,9 @@ use crate::support::effort::short_or_long;
 use crate::support::window::{SLICE, TestWindow};
 use granary::rng::{Purpose, SeededRng};
 use granary::session::SHIPPED;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::keymap::BINDINGS;
-use granary::tui::update::LoopRequest;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 /// Inputs per walk.
 const STEPS: usize = 2000;

@@ -1,9 +1,9 @@
 //! Scripts whose vowel signs terminals measure in different ways.
 
 use crate::support::terminal_emulator::emulate;
-use granary::tui::pen::{Pen, columns};
-use granary::tui::print::write_changes;
-use granary::tui::theme::{PLAIN, Theme};
+use granary::tui::toolkit::pen::{Pen, columns};
+use granary::tui::toolkit::print::write_changes;
+use granary::tui::toolkit::theme::{PLAIN, Theme};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

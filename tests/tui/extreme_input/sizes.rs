@@ -4,10 +4,11 @@
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::VIEWS;
-use granary::tui::draw::draw;
-use granary::tui::layout::{SIZE_MAX, SIZE_MIN};
-use granary::tui::panes::{PANES, Pane};
-use granary::tui::view::View;
+use granary::tui::screen::draw::draw;
+use granary::tui::screen::panes::PANES;
+use granary::tui::state::Pane;
+use granary::tui::state::layout::{SIZE_MAX, SIZE_MIN};
+use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -76,14 +77,13 @@ fn busy() -> TestWindow {
 fn every_pane_stays_inside_the_screen_at_every_size() {
     let mut window = busy();
     for size in sizes() {
-        for row in PANES.iter().filter(|row| row.pane.has_place()) {
-            window.app.ui.focus(row.pane);
+        for row in PANES.iter().filter(|row| row.pane.can_have_focus()) {
+            window.app.ui.focus_pane(row.pane);
             shown(&mut window, size);
         }
     }
 }
 
-/// [`PANES`] lists only the released panes, so this test reaches the newer ones by their keys.
 #[test]
 fn every_view_stays_inside_the_screen_at_every_size_with_each_focus() {
     for keys in VIEWS {
@@ -113,7 +113,7 @@ fn every_overlay_and_the_prompt_are_drawn_at_every_size() {
         }
     }
     let mut window = TestWindow::shipped("figure-8");
-    assert_eq!(window.app.ui.top(), Some(Pane::Text));
+    assert_eq!(window.app.ui.top_pane(), Some(Pane::Text));
     for size in sizes() {
         shown(&mut window, size);
     }

@@ -1,6 +1,6 @@
 //! An operator's questions are answered for server processes, even if the window has a key for the same thing.
 
-use granary::tui::search_help;
+use granary::tui::frontends::printed_help::search_help;
 
 #[test]
 fn the_first_answer_has_what_an_operator_must_type_or_know() {

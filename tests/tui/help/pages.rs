@@ -1,8 +1,8 @@
 //! The help's pages of keys and symbols, and the key that opens them.
 
 use crate::support::window::TestWindow;
-use granary::tui::keymap::{HelpLine, help};
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::features::help::key_list::{HelpLine, help};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 #[test]
 fn the_help_opens_with_one_page_of_the_most_important_keys() {
@@ -32,7 +32,7 @@ fn one_key_of_the_help_lists_all_keys_and_none_is_cut() {
 fn the_help_explains_symbols_and_marks_active_keys() {
     let mut window = TestWindow::of(5);
     window.keys("? heartbeat").sees("an append without entries");
-    let view = window.app.view().beneath();
+    let view = window.app.view().without_overlays();
     let is_active = |words: &str| match &help(words, &view)[1].line {
         HelpLine::Key { active, .. } => *active,
         HelpLine::Group(name) => panic!("{name} is a heading"),

@@ -2,8 +2,8 @@
 
 use crate::support::window::TestWindow;
 use granary::session::course::figures;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 /// Pastes a search into the help.
 pub(super) fn searching(text: &str) -> TestWindow {
@@ -52,7 +52,7 @@ fn the_help_command_and_a_search_in_a_list_find_parts_of_the_paper() {
 fn a_term_opens_its_lesson_at_the_start() {
     let mut window = TestWindow::shipped("lessons/time");
     window.keys("PgDn PgDn ? MTBF Enter").misses("resumed at");
-    assert_eq!(window.app.simulation.texts().map(|texts| texts.told), Some(0));
+    assert_eq!(window.app.simulation.text_counts().map(|texts| texts.told), Some(0));
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn the_names_in_kleppmanns_notes_are_explained() {
         ("CommitLogEntries", "commits up to"),
     ] {
         for search in [name.to_owned(), format!("what is {name}")] {
-            let text = &granary::tui::search_help(&search, 1000)[2];
+            let text = &granary::tui::frontends::printed_help::search_help(&search, 1000)[2];
             assert!(text.contains(meaning), "{search}: {text}");
         }
     }

@@ -3,9 +3,9 @@
 use crate::support::window::TestWindow;
 use granary::ids::{Index, Term};
 use granary::session::shipped_play;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::manual::{self, Block};
-use granary::tui::search_help;
+use granary::tui::features::help::search::manual::{self, Block};
+use granary::tui::frontends::printed_help::search_help;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 const ANSWERS: &str = include_str!("../../../assets/help-answers.txt");
 

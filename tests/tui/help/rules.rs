@@ -3,7 +3,7 @@
 use super::paper::{open_name, searching};
 use crate::support::window::TestWindow;
 use granary::node::rules::RULES;
-use granary::tui::search_help;
+use granary::tui::frontends::printed_help::search_help;
 
 /// The plays that the command line offers for a search, in order.
 fn printed_plays(search: &str) -> Vec<String> {

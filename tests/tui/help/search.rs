@@ -43,7 +43,7 @@ fn letters_search_the_help() {
     let mut window = TestWindow::of(5);
     window.keys("?quit");
     assert_eq!(window.app.ui.opened.typed, "quit");
-    window.app.search_anew();
+    window.keys("Ctrl-U");
     window.keys("crash Enter");
     assert!(
         !window.view().node(NodeId(1)).expect("there is s1").is_up(),

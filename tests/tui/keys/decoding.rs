@@ -2,8 +2,10 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use granary::tui::decode::{ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT};
-use granary::tui::input::{Input, Key, KeyCode, PASTE_MAX};
+use granary::tui::toolkit::input::decode::{
+    ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT,
+};
+use granary::tui::toolkit::input::{Input, Key, KeyCode, PASTE_MAX};
 
 fn decode(bytes: &[u8]) -> Vec<Input> {
     let mut decoder = Decoder::default();

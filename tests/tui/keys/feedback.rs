@@ -2,11 +2,12 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::all_modes;
 use crate::support::window::scenarios::{LESSON, elected};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::keymap::{BINDINGS, Mode, name};
-use granary::tui::prompt::EDITS;
-use granary::tui::update::LoopRequest;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::state::prompt::EDITS;
+use granary::tui::state::{LoopRequest, Mode};
+use granary::tui::toolkit::input::{Input, Key, KeyCode, name};
 use std::collections::BTreeSet;
 
 /// Windows in every key mode, and in some corner cases.
@@ -66,6 +67,8 @@ fn sample_windows() -> Vec<(&'static str, TestWindow)> {
         ("line", with(elected(), ": tick")),
         ("groups", with(elected(), "p")),
         ("search", with(elected(), "/")),
+        ("match", with(elected(), "Tab Tab / vote Enter")),
+        ("editor", with(elected(), "I")),
         ("search in the help", with(elected(), "? /")),
     ]
 }
@@ -89,9 +92,9 @@ fn keys() -> BTreeSet<Key> {
 fn the_sample_windows_cover_every_mode() {
     let modes: BTreeSet<Mode> = sample_windows()
         .into_iter()
-        .flat_map(|(_, window)| window.app.view().modes().to_vec())
+        .flat_map(|(_, window)| window.app.view().key_modes().to_vec())
         .collect();
-    assert_eq!(modes.len(), Mode::all().len(), "{modes:?}");
+    assert_eq!(modes.len(), all_modes().len(), "{modes:?}");
 }
 
 #[test]
@@ -138,13 +141,13 @@ fn tab_cycles_through_the_visible_panes() {
         window.size = size;
         let mut seen = BTreeSet::new();
         for _ in 0..panes {
-            seen.insert(window.app.ui.focused());
+            seen.insert(window.app.ui.focused_pane());
             window.keys("Tab");
         }
         assert_eq!(seen.len(), panes, "{size:?}");
-        assert_eq!(window.app.ui.focused(), granary::tui::panes::Pane::Logs);
+        assert_eq!(window.app.ui.focused_pane(), granary::tui::state::Pane::Logs);
         window.keys("BackTab Tab");
-        assert_eq!(window.app.ui.focused(), granary::tui::panes::Pane::Logs);
+        assert_eq!(window.app.ui.focused_pane(), granary::tui::state::Pane::Logs);
     }
 }
 

@@ -16,7 +16,10 @@ fn a_full_width_form_is_its_twin_except_in_a_text_field() {
     let mut window = TestWindow::of(3);
     window.keys("２ ｘ").sees("s2  ✗ DOWN").keys("？").sees("Help").keys("？").misses("Help");
     window.keys("： ｘы");
-    assert_eq!(window.app.ui.prompt.as_ref().map(granary::tui::prompt::Prompt::text), Some("ｘы"));
+    assert_eq!(
+        window.app.ui.prompt.as_ref().map(granary::tui::state::prompt::Prompt::text),
+        Some("ｘы")
+    );
     assert_eq!(window.keys("Esc ? ｘ？").app.ui.opened.typed, "ｘ？");
 }
 

@@ -2,16 +2,18 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::all_modes;
 use granary::cluster::Setup;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{ShippedPlay, Simulation, shipped_play};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::keymap::legend::LEGEND;
-use granary::tui::keymap::{BINDINGS, HelpLine, KeyGroup, Mode, footer, help, meaning, name};
-use granary::tui::panes::Pane;
-use granary::tui::update::{App, LoopRequest};
-use granary::tui::view::View;
+use granary::tui::app::bindings::BINDINGS;
+use granary::tui::features::help::key_list::{HelpLine, help};
+use granary::tui::features::help::legend::SIGNS;
+use granary::tui::state::{App, LoopRequest, Mode, Pane};
+use granary::tui::toolkit::input::{Input, Key, KeyCode, name};
+use granary::tui::view_model::View;
+use granary::tui::view_model::keymap::{KeyGroup, footer, meaning};
 use std::collections::BTreeSet;
 
 /// Opens `what` (a play's text, a shipped play's name, or else a new cluster) and presses `keys`: letters, `\n` for
@@ -33,7 +35,7 @@ fn after(what: &str, keys: &str) -> App {
             '^' => Key::plain(KeyCode::Esc),
             letter => Key::char(letter),
         };
-        app.prepare_frame(80, 24);
+        app.lay_out_frame(80, 24);
         app.now += 1_000_000;
         app.update(&Input::Key(key));
         let mut guard = LoopGuard::for_steps("the end of the work");
@@ -42,7 +44,7 @@ fn after(what: &str, keys: &str) -> App {
             app.work(1000);
         }
     }
-    app.prepare_frame(80, 24);
+    app.lay_out_frame(80, 24);
     app
 }
 
@@ -68,6 +70,8 @@ fn sample_apps() -> Vec<App> {
         ("", "L"),
         ("", "A"),
         ("", ":"),
+        ("", "I"),
+        ("", "t\t\t/vote\n"),
         ("", "I11/1/1\n"),
         ("", ":elect s1; be s3; flush\n"),
         ("", ":be s3\n"),
@@ -78,8 +82,9 @@ fn sample_apps() -> Vec<App> {
     away.follow_servers();
     away.simulation.tick_back().expect("there is a tick before");
     moments.push(away);
-    let seen: BTreeSet<Mode> = moments.iter().flat_map(|app| app.view().modes().to_vec()).collect();
-    assert_eq!(seen.len(), Mode::all().len(), "{seen:?}");
+    let seen: BTreeSet<Mode> =
+        moments.iter().flat_map(|app| app.view().key_modes().to_vec()).collect();
+    assert_eq!(seen.len(), all_modes().len(), "{seen:?}");
     moments
 }
 
@@ -184,10 +189,10 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
         assert_eq!(press(Key::ctrl('c'), &moment), Some("quit"));
         assert_eq!(press(Key::ctrl('z'), &moment), Some("suspend"));
         let esc = meaning(Key::plain(KeyCode::Esc), &moment).expect("Esc has a meaning");
-        let is_open = moment.top().is_some()
+        let is_open = moment.top_pane().is_some()
             || moment.is_typing()
             || moment.playing_as.is_some()
-            || app.ui.focused() == Pane::Network;
+            || app.ui.focused_pane() == Pane::Network;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
 }
@@ -220,7 +225,7 @@ fn page_keys_turn_the_texts_of_a_play() {
     let (next, back) = (Key::plain(KeyCode::PageDown), Key::plain(KeyCode::PageUp));
     for (keys, top) in [("^", None), ("", Some(Pane::Text)), ("\t\n", Some(Pane::Details))] {
         let app = after("figure-8", keys);
-        assert_eq!(app.view().top(), top);
+        assert_eq!(app.view().top_pane(), top);
         assert_eq!(press(next, &app.view()), Some("next"));
         assert_eq!(press(back, &app.view()), Some("back"));
     }
@@ -234,7 +239,7 @@ fn page_keys_turn_the_texts_of_a_play() {
 fn the_prompt_can_be_opened_in_every_mode() {
     for app in sample_apps().into_iter().filter(|app| app.ui.prompt.is_none()) {
         let opened = press(Key::char(':'), &app.view());
-        assert_eq!(opened, Some("command"), "{:?}", app.ui.top());
+        assert_eq!(opened, Some("command"), "{:?}", app.ui.top_pane());
     }
 }
 
@@ -290,19 +295,17 @@ fn the_footer_shows_only_active_keys() {
 #[test]
 fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     let open = after("", "?");
-    let beneath = open.view().beneath();
+    let beneath = open.view().without_overlays();
     let all = help("", &beneath);
     let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
-    // The public legend has a fixed length, and lacks the last sixteen signs.
-    let sign_count = LEGEND.len() + 16;
-    assert_eq!(all.len(), listed + KeyGroup::ALL.len() + sign_count + 1);
+    assert_eq!(all.len(), listed + KeyGroup::ALL.len() + SIGNS.len() + 1);
     let found = help("CRASH S1", &beneath);
     let [heading, kill] = &found[..] else {
         panic!("one key crashes, not {}", found.len());
     };
     assert_eq!(heading.line, HelpLine::Group("Servers".to_owned()));
     assert!(kill.run.is_ok());
-    assert!(help("crash s1", &after("", "x?").view().beneath())[1].run.is_err());
+    assert!(help("crash s1", &after("", "x?").view().without_overlays())[1].run.is_err());
     assert!(help("no such word", &beneath).is_empty());
 }
 

@@ -3,9 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, elected};
 use granary::ids::NodeId;
-use granary::tui::input::Input;
-use granary::tui::panes::Pane;
-use granary::tui::update::LoopRequest;
+use granary::tui::state::{LoopRequest, Pane};
+use granary::tui::toolkit::input::Input;
 
 fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
     let (column, row) = window.position_of(words);
@@ -21,13 +20,13 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
     let (column, row) = window.position_of("s3  ● follower");
     window.send(&Input::Click { column: column + 40, row });
     assert_eq!(window.app.ui.selected, NodeId(3));
-    assert_eq!(window.app.ui.scroll_of(Pane::Logs).cursor, 1);
+    assert_eq!(window.app.ui.pane_scroll(Pane::Logs).cursor, 1);
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
     window.click_on("Why");
-    assert_eq!(window.app.ui.focused(), Pane::Why);
+    assert_eq!(window.app.ui.focused_pane(), Pane::Why);
     let mut window = window.sized(200, 60);
     window.click_on("─ Clients ─");
-    assert_eq!(window.app.ui.focused(), Pane::Store);
+    assert_eq!(window.app.ui.focused_pane(), Pane::Store);
 }
 
 #[test]
@@ -43,10 +42,10 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
     turn_wheel(&mut window, "Why", true);
-    assert_eq!(window.app.ui.focused(), Pane::Why);
-    assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before - 3);
+    assert_eq!(window.app.ui.focused_pane(), Pane::Why);
+    assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before - 3);
     turn_wheel(&mut window, "Why", false);
-    assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before);
+    assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before);
     window.keys("3");
     turn_wheel(&mut window, "s3  ●", false);
     assert_eq!(window.app.ui.selected, NodeId(4), "one server a notch");
@@ -96,7 +95,7 @@ fn a_click_on_a_key_in_the_welcome_text_presses_it() {
 #[test]
 fn m_toggles_mouse_capture() {
     let mut window = after(5, "tick");
-    let key = granary::tui::input::Key::char('M');
+    let key = granary::tui::toolkit::input::Key::char('M');
     assert_eq!(window.press(key), LoopRequest::Mouse(false));
     assert!(window.status_line().contains("M takes it back"));
     assert_eq!(window.press(key), LoopRequest::Mouse(true));
@@ -127,11 +126,11 @@ fn assert_covers(
     columns: std::ops::Range<u16>,
 ) {
     window.layout();
-    let state = |app: &granary::tui::update::App| {
+    let state = |app: &granary::tui::state::App| {
         let typed = app.ui.prompt.as_ref().map(|prompt| prompt.text().to_owned());
         (
             app.ui.focus_words(),
-            app.ui.scroll_of(Pane::Why),
+            app.ui.pane_scroll(Pane::Why),
             typed,
             app.has_work(),
             app.simulation.view().trace_hash(),
@@ -153,7 +152,7 @@ fn a_click_does_not_reach_what_is_covered() {
     window.app.ui.say("a long message ".repeat(20));
     assert_covers(&mut window, 20..24, 0..80);
 
-    let completions = window.keys(": s").layout().offers;
+    let completions = window.keys(": s").layout().completions;
     assert_covers(
         &mut window,
         completions.top()..completions.bottom(),

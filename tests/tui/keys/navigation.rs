@@ -3,11 +3,10 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
-use granary::tui::input::Key;
-use granary::tui::panes::Pane;
-use granary::tui::prompt::PromptKind;
-use granary::tui::scroll::{Extent, Motion, Scroll};
-use granary::tui::ui::Ui;
+use granary::tui::state::prompt::PromptKind;
+use granary::tui::state::{Pane, Ui};
+use granary::tui::toolkit::input::Key;
+use granary::tui::toolkit::scroll::{Extent, Motion, Scroll};
 
 #[test]
 fn the_start_screen_marks_the_selected_server() {
@@ -37,7 +36,7 @@ fn a_search_moves_to_the_next_and_previous_match() {
     window.keys("S n");
     assert_eq!(window.status_line(), "there is no search yet: press /");
     window.keys("Esc / commits Enter");
-    let cursor = |window: &TestWindow| window.app.ui.scroll_of(Pane::Why).cursor;
+    let cursor = |window: &TestWindow| window.app.ui.pane_scroll(Pane::Why).cursor;
     let newest = cursor(&window);
     window.keys("n");
     let before = cursor(&window);
@@ -50,7 +49,7 @@ fn a_search_moves_to_the_next_and_previous_match() {
 fn a_list_can_be_searched_like_a_pane() {
     let mut window = after(5, "tick");
     window.keys("! / vote Enter");
-    let chosen = |window: &TestWindow| window.app.ui.scroll_of(Pane::Rules).cursor;
+    let chosen = |window: &TestWindow| window.app.ui.pane_scroll(Pane::Rules).cursor;
     let first = chosen(&window);
     window.keys("n");
     assert_ne!(chosen(&window), first);
@@ -120,40 +119,40 @@ fn selecting_a_server_stops_following_the_leader() {
 #[test]
 fn the_log_follows_its_newest_entry_until_it_is_scrolled() {
     let mut ui = Ui::default();
-    ui.fit(Pane::Logs, PAGE);
-    assert_eq!(ui.scroll_of(Pane::Logs), Scroll { cursor: 99, top: 90 });
+    ui.fit_scroll(Pane::Logs, PAGE);
+    assert_eq!(ui.pane_scroll(Pane::Logs), Scroll { cursor: 99, top: 90 });
     assert!(ui.go(Motion::Right, 5, PAGE), "from the server to its log");
     assert!(ui.go(Motion::Left, 5, PAGE));
-    ui.fit(Pane::Logs, Extent { count: 200, ..PAGE });
-    assert_eq!(ui.scroll_of(Pane::Logs), Scroll { cursor: 98, top: 90 });
+    ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
+    assert_eq!(ui.pane_scroll(Pane::Logs), Scroll { cursor: 98, top: 90 });
     assert!(ui.go(Motion::Down, 5, PAGE), "up and down choose a server");
     assert_eq!(ui.selected, NodeId(2));
-    assert_eq!(ui.scroll_of(Pane::Logs).cursor, 98);
+    assert_eq!(ui.pane_scroll(Pane::Logs).cursor, 98);
     ui.follow();
-    ui.fit(Pane::Logs, Extent { count: 200, ..PAGE });
-    assert_eq!(ui.scroll_of(Pane::Logs).cursor, 199);
+    ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
+    assert_eq!(ui.pane_scroll(Pane::Logs).cursor, 199);
 }
 
 #[test]
 fn movement_keys_go_to_the_topmost_pane() {
     let mut ui = Ui::default();
-    ui.open(Pane::Help);
+    ui.open_pane(Pane::Help);
     assert!(ui.go(Motion::PageDown, 5, PAGE));
     assert_eq!(ui.selected, NodeId(1));
-    assert_eq!(ui.scroll_of(Pane::Help).cursor, 10);
+    assert_eq!(ui.pane_scroll(Pane::Help).cursor, 10);
 }
 
 #[test]
 fn esc_closes_the_prompt_first_and_then_the_overlay() {
     let mut ui = Ui::default();
-    ui.open(Pane::Help);
+    ui.open_pane(Pane::Help);
     ui.open_prompt(PromptKind::Search, "");
     assert!(ui.prompt.is_some());
     assert!(ui.edit(Key::char('x')));
     assert!(ui.close());
-    assert_eq!((ui.prompt.is_some(), ui.top()), (false, Some(Pane::Help)));
+    assert_eq!((ui.prompt.is_some(), ui.top_pane()), (false, Some(Pane::Help)));
     assert!(!ui.edit(Key::char('x')));
     assert!(ui.close());
-    assert_eq!(ui.top(), None);
+    assert_eq!(ui.top_pane(), None);
     assert!(!ui.close());
 }

@@ -1,8 +1,8 @@
 //! While the window only says that it is too small, no input works except for the keys that quit or suspend.
 
 use crate::support::window::scenarios::after;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 #[test]
 fn no_key_click_or_paste_changes_what_cannot_be_seen() {

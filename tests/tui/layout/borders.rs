@@ -22,7 +22,7 @@ fn check_borders(window: &mut TestWindow, name: &str) -> usize {
         borders.extend(columns.map(|x| (x, top..bottom)));
     }
     if !window.app.ui.presents {
-        let areas = layout.places.iter().map(|place| place.area).chain(layout.reading);
+        let areas = layout.places.iter().map(|place| place.area).chain(layout.reading_area);
         borders.extend(areas.filter(|it| it.x > 0).map(|it| (it.x - 1, it.y..it.bottom())));
     }
     for (x, rows) in &borders {
@@ -45,7 +45,7 @@ fn no_page_of_a_built_in_play_breaks_a_border() {
                 // A long status covers the panes on purpose.
                 window.app.ui.status = None;
                 border_count += check_borders(&mut window, play.name);
-                if window.app.simulation.next_of_play().is_none() {
+                if window.app.simulation.narrator().next_statement().is_none() {
                     break;
                 }
                 window.keys("PgDn");

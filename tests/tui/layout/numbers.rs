@@ -3,8 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::{blank, text};
 use crate::support::window::scenarios::after;
-use granary::tui::pen::Pen;
-use granary::tui::theme::Theme;
+use granary::tui::toolkit::pen::Pen;
+use granary::tui::toolkit::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 

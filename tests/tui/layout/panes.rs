@@ -1,14 +1,12 @@
 //! Pane layout at each screen size.
 
-use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace, SIZE_MAX, SizeClass};
-use granary::tui::panes::Pane::{self, Logs, Network, Server, Store, Time, Why};
+use crate::support::window::scenarios::plain_layout;
+use granary::tui::state::Pane;
+use granary::tui::state::Pane::{Logs, Network, Server, Store, Time, Why};
+use granary::tui::state::layout::{Layout, ReadingSpace, SIZE_MAX, SizeClass};
 use ratatui::layout::Rect;
 
 type Size = (u16, u16);
-
-fn layout(size: Size, servers: usize, reading: ReadingSpace) -> Layout {
-    Layout::of(size.0, size.1, &LayoutNeeds { servers, reading, zoom: None, stores: false })
-}
 
 #[test]
 fn the_size_class_depends_on_both_width_and_height() {
@@ -32,7 +30,7 @@ fn the_size_class_depends_on_both_width_and_height() {
 
 #[test]
 fn the_drawn_area_has_a_maximum_size() {
-    let layout = layout((u16::MAX, u16::MAX), 5, ReadingSpace::Nothing);
+    let layout = plain_layout((u16::MAX, u16::MAX), 5, ReadingSpace::Nothing);
     assert_eq!((layout.area.width, layout.area.height), SIZE_MAX);
 }
 
@@ -66,7 +64,7 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
         ),
     ];
     for (size, places) in table {
-        let found = layout(size, 5, ReadingSpace::Nothing).places;
+        let found = plain_layout(size, 5, ReadingSpace::Nothing).places;
         let found: Vec<_> = found
             .iter()
             .map(|place| {
@@ -81,9 +79,11 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
 #[test]
 fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
     for (size, lines) in [((60, 20), 7), ((80, 24), 7), ((120, 40), 8), ((200, 60), 9)] {
-        let (without, with) =
-            (layout(size, 5, ReadingSpace::Nothing), layout(size, 5, ReadingSpace::Text(4)));
-        assert_eq!(with.reading.map(|area| area.height), Some(lines), "{size:?}");
+        let (without, with) = (
+            plain_layout(size, 5, ReadingSpace::Nothing),
+            plain_layout(size, 5, ReadingSpace::Text(4)),
+        );
+        assert_eq!(with.reading_area.map(|area| area.height), Some(lines), "{size:?}");
         let bottom = |layout: &Layout| layout.place(Why).map(|place| place.area.bottom());
         assert_eq!(bottom(&without), bottom(&with), "{size:?}");
         assert_eq!(without.place(Logs), with.place(Logs));
@@ -93,7 +93,8 @@ fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
 
 #[test]
 fn a_long_text_leaves_four_lines_to_why_unless_the_screen_is_small() {
-    let why = |size| layout(size, 5, ReadingSpace::Text(40)).place(Why).map(|it| it.area.height);
+    let why =
+        |size| plain_layout(size, 5, ReadingSpace::Text(40)).place(Why).map(|it| it.area.height);
     assert_eq!((why((120, 40)), why((80, 24))), (Some(4), None));
 }
 
@@ -106,11 +107,11 @@ fn panes_stay_on_screen_without_overlap_and_always_include_logs_and_why() {
             for height in (12..=100).step_by(3) {
                 for reading in texts {
                     let what = format!("{width}x{height}, {servers} servers, {reading:?}");
-                    let layout = layout((width, height), servers, reading);
+                    let layout = plain_layout((width, height), servers, reading);
                     let mut areas: Vec<Rect> =
                         layout.places.iter().map(|place| place.area).collect();
-                    areas.extend(layout.reading);
-                    areas.extend([layout.header, layout.keys]);
+                    areas.extend(layout.reading_area);
+                    areas.extend([layout.header, layout.footer]);
                     for (place, area) in areas.iter().enumerate() {
                         assert!(!area.is_empty(), "{what}: {area:?}");
                         assert_eq!(area.intersection(layout.area), *area, "{what}");

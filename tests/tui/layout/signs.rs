@@ -4,9 +4,10 @@ use crate::support::colors::XTERM;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::theme::{Palette, Theme};
-use granary::tui::update::{ExportError, LoopRequest};
+use granary::tui::app::handlers::export::ExportError;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 const REPAIR: &str = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; heal; settle";
 

@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use crate::support::window::scenarios::after;
 use granary::session::all_shipped;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use std::collections::BTreeMap;
 
 const SIZES: [(u16, u16); 7] =
@@ -27,13 +27,16 @@ fn places(window: &mut TestWindow) -> String {
     let titles: Vec<_> = titles.map(|title| (title, place_of(title))).collect();
     let layout = window.layout();
     let areas = [Pane::Logs, Pane::Network].map(|pane| layout.inner(pane));
-    format!("{titles:?} {areas:?} {:?}", layout.reading.map(|area| (area.x, area.y, area.width)))
+    format!(
+        "{titles:?} {areas:?} {:?}",
+        layout.reading_area.map(|area| (area.x, area.y, area.width))
+    )
 }
 
 fn assert_panes_stay(mut window: TestWindow, name: &str) {
     let first = places(&mut window);
     for _ in 0..PAGES_MAX {
-        if window.app.simulation.next_of_play().is_none() {
+        if window.app.simulation.narrator().next_statement().is_none() {
             return;
         }
         window.keys("PgDn").app.ui.status = None;
@@ -96,7 +99,7 @@ fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
                     let first_row = row_by_count.entry(window.view().node_count()).or_insert(row);
                     assert_eq!(row, *first_row, "{}:\n{shown}", play.name);
                 }
-                if window.app.simulation.next_of_play().is_none() {
+                if window.app.simulation.narrator().next_statement().is_none() {
                     break;
                 }
                 window.keys("PgDn");

@@ -2,10 +2,10 @@
 
 use crate::support::terminal_emulator::emulate;
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::pen::{Pen, columns, wipe};
-use granary::tui::print::write_changes;
-use granary::tui::sheets::wrap;
-use granary::tui::theme::{ASCII, PLAIN, Signs, Theme, UNICODE};
+use granary::tui::toolkit::pen::{Pen, columns, wipe};
+use granary::tui::toolkit::print::write_changes;
+use granary::tui::toolkit::theme::{ASCII, PLAIN, Signs, Theme, UNICODE};
+use granary::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Style};

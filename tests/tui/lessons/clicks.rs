@@ -4,9 +4,9 @@ use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::session::{Page, all_shipped};
-use granary::tui::input::Input;
-use granary::tui::panes::Pane;
-use granary::tui::played_server::RolePlayStage;
+use granary::tui::state::Pane;
+use granary::tui::state::played_server::RolePlayStage;
+use granary::tui::toolkit::input::Input;
 use std::collections::BTreeSet;
 
 /// The grids of a web page in 320x320, 320x568, 390x720, 568x320 and 844x340 pixels, and those of some terminals.
@@ -97,11 +97,11 @@ impl Case {
         let simulation = &window.app.simulation;
         let (answer, is_over) = if is_asked_as_server(&self.question) {
             let count =
-                |it: &TestWindow| it.app.ui.played.as_ref().map(|played| played.being.count());
+                |it: &TestWindow| it.app.ui.played.as_ref().map(|played| played.role_play.count());
             let played =
                 window.app.ui.played.as_ref().filter(|_| count(window) == count(&self.question));
             (
-                played.and_then(|it| it.being.answer()),
+                played.and_then(|it| it.role_play.answer()),
                 played.is_some_and(|it| matches!(it.stage, RolePlayStage::Told { .. })),
             )
         } else {
@@ -109,7 +109,7 @@ impl Case {
                 unreachable!()
             };
             (
-                simulation.guessed(index),
+                simulation.quiz().guess_at(index),
                 simulation.play().is_some_and(|(_, position)| position > index + 1),
             )
         };
@@ -129,7 +129,7 @@ fn reading_lines(
     window: &mut TestWindow,
     mut answer: Option<usize>,
 ) -> Vec<(u16, String, Option<usize>)> {
-    let (area, frame) = (window.layout().reading.expect("there is a text"), window.frame());
+    let (area, frame) = (window.layout().reading_area.expect("there is a text"), window.frame());
     let line = |row| {
         let text: String = (area.x + 3..area.right()).map(|x| frame[(x, row)].symbol()).collect();
         let letter =
@@ -169,7 +169,7 @@ fn no_click_on_any_cell_answers_and_only_the_keys_for_it_skip() {
 fn two_clicks_on_a_row_submit_the_answer_that_is_shown_there_and_every_answer_can_be_reached() {
     for case in cases(short_or_long(8, 1), short_or_long(2, 5)) {
         let mut question = copy(&case.question);
-        let column = question.layout().reading.expect("there is a text").x + 8;
+        let column = question.layout().reading_area.expect("there is a text").x + 8;
         let pane = if is_asked_as_server(&question) { Pane::Be } else { Pane::Text };
         let mut reached = BTreeSet::new();
         // The answer whose last visible line was right above `Down more`.
@@ -193,9 +193,9 @@ fn two_clicks_on_a_row_submit_the_answer_that_is_shown_there_and_every_answer_ca
             else {
                 break;
             };
-            let top_before = question.app.ui.scroll_of(pane).top;
+            let top_before = question.app.ui.pane_scroll(pane).top;
             tap(&mut question, (column, *row), 1000);
-            let top = question.app.ui.scroll_of(pane).top;
+            let top = question.app.ui.pane_scroll(pane).top;
             assert!(
                 (1..lines.len()).contains(&(top - top_before)),
                 "{top_before} to {top}:\n{shown}"

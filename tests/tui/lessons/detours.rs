@@ -8,7 +8,7 @@ use granary::cluster::{ClusterView, NodeView};
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
 use granary::session::{LESSONS, Page, RequestRecord, SHIPPED};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 /// Ticks to watch after a crash.
 const WATCHED: usize = 25;
@@ -97,11 +97,12 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
     for play in LESSONS.iter().chain(lecture) {
         let mut window = TestWindow::shipped(play.name);
         let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.next_of_play().is_some() {
+        while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             window.keys("PgDn");
-            window
-                .press_until("PgDn", |it| !matches!(it.app.ui.top(), Some(Pane::Alarm | Pane::Be)));
+            window.press_until("PgDn", |it| {
+                !matches!(it.app.ui.top_pane(), Some(Pane::Alarm | Pane::Be))
+            });
             // Role play would interrupt with questions.
             window.app.ui.played = None;
             let page = window.app.simulation.page();
@@ -109,7 +110,7 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
             if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {
                 continue;
             }
-            let texts = window.app.simulation.texts().expect("it has texts").told;
+            let texts = window.app.simulation.text_counts().expect("it has texts").told;
             let told = window.view().trace_hash();
             let fault = crash_the_leader(&mut window);
             wrong.extend(fault.map(|fault| format!("{} {texts}: {fault}", play.name)));
@@ -126,9 +127,12 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
 fn lecture_at(words: &str) -> TestWindow {
     let mut window = TestWindow::shipped("lecture");
     let mut guard = LoopGuard::new("the text");
-    while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
+    while !window.app.simulation.page_text().is_some_and(|text| text.contains(words)) {
         guard.count();
-        assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
+        assert!(
+            window.app.simulation.narrator().next_statement().is_some(),
+            "no text says `{words}`"
+        );
         window.keys("PgDn");
     }
     window
@@ -169,7 +173,7 @@ fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
     for name in ["lessons/figure-8", "lessons/figure-7"] {
         let mut window = TestWindow::shipped(name);
         let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.next_of_play().is_some() {
+        while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             window.keys("PgDn");
             let page = window.app.simulation.page();

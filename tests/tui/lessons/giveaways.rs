@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use ratatui::buffer::Cell;
@@ -44,7 +44,7 @@ fn the_reply_to_a_skipped_choice_names_that_choice() {
 fn no_letter_is_right_three_times_in_a_row_in_the_lecture() {
     let simulation = TestWindow::shipped("lecture").app.simulation;
     let length = simulation.play().expect("it is open").0.play.statements.len();
-    let questions = (0..length).filter_map(|index| simulation.question(index));
+    let questions = (0..length).filter_map(|index| simulation.quiz().question(index));
     let right: Vec<_> = questions.map(|question| question.right).collect();
     assert!(right.windows(3).all(|three| three != [three[0]; 3]), "{right:?}");
 }
@@ -100,7 +100,7 @@ fn no_shipped_question_is_answered_by_a_mark_or_a_count() {
                         window.misses("▯").misses("needs 3").misses("needs 2");
                     }
                 }
-                if window.app.simulation.next_of_play().is_none() {
+                if window.app.simulation.narrator().next_statement().is_none() {
                     break;
                 }
             }

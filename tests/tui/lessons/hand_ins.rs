@@ -3,8 +3,8 @@
 use crate::support::window::TestWindow;
 use granary::play::parse_play;
 use granary::session::course::grading::{Exercise, Judgement};
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 const HAND_OUT: &str = "cluster 6\nset pipeline off\nelect s2\nsettle\nnote \"s2 leads six.\"\n\
                         goal leader s5 and s5 kv.tea=cold \"Make s5 lead.\"\nallow elect submit settle\n";

@@ -14,14 +14,14 @@ use granary::play::pointing::without_pointing;
 use granary::play::print::statement_text;
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::rng::{Purpose, SeededRng};
+use granary::session::course::grading::best_hand_in;
 use granary::session::course::grading::{Exercise, Judgement};
 use granary::session::course::progress::CourseProgress;
 use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped};
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::panes::Pane;
-use granary::tui::sheets::screen_reader_text;
-use granary::tui::update::LoopRequest;
-use granary::tui::view::View;
+use granary::tui::screen::screen_reader::screen_reader_text;
+use granary::tui::state::{LoopRequest, Pane};
+use granary::tui::toolkit::input::{Key, KeyCode};
+use granary::tui::view_model::View;
 
 /// A page of the play, and the trace hash at that page.
 type PageState = (Page, u64);
@@ -48,7 +48,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         let page_told = page_state(&window);
         assert_ne!(pages.last(), Some(&page_told), "{}: PgDn does nothing", play.name);
         pages.push(page_told);
-        let texts = window.app.simulation.texts().expect("it has texts");
+        let texts = window.app.simulation.text_counts().expect("it has texts");
         if page != Page::Introduction {
             window.sees(&format!("{} of {}", texts.told, texts.all));
         }
@@ -75,7 +75,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         };
         window.keys(&key);
         window.press_until("PgDn", |it| {
-            it.app.ui.alarm.is_none() && it.app.ui.top() != Some(Pane::Be)
+            it.app.ui.alarm.is_none() && it.app.ui.top_pane() != Some(Pane::Be)
         });
         let is_failed = window.status_line().starts_with("expect");
         assert!(!is_failed, "{}: {}", play.name, window.status_line());
@@ -139,9 +139,15 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
         for _ in 0..play.text.lines().count() {
             if let Some(Page::Text(place) | Page::Question(place) | Page::Task(place)) =
                 window.app.simulation.page()
-                && window.app.ui.top() == Some(Pane::Text)
+                && window.app.ui.top_pane() == Some(Pane::Text)
             {
-                let text = window.app.simulation.text_at(place).expect("it is a text").to_owned();
+                let text = window
+                    .app
+                    .simulation
+                    .narrator()
+                    .text_at(place)
+                    .expect("it is a text")
+                    .to_owned();
                 let spoken = screen_reader_text(&View::of(&window.app.simulation, &window.app.ui));
                 assert!(spoken.contains(&*without_pointing(&text)), "{}: {spoken}", play.name);
                 assert!(Phrase::all_in(&window.reading_column()).is_empty(), "{}", window.shown());
@@ -334,8 +340,10 @@ fn a_shown_solution_is_not_replayed_as_the_students_own() {
 #[test]
 fn pressing_page_down_again_at_the_end_opens_the_next_lesson() {
     let mut window = TestWindow::shipped("lessons/first-election").sized(80, 24);
-    let texts = window.app.simulation.texts().expect("it has texts").all;
-    window.press_until("PgDn", |it| it.app.simulation.texts().expect("it has texts").told >= texts);
+    let texts = window.app.simulation.text_counts().expect("it has texts").all;
+    window.press_until("PgDn", |it| {
+        it.app.simulation.text_counts().expect("it has texts").told >= texts
+    });
     // Statements may follow the last text.
     window.keys("PgDn");
     assert!(
@@ -359,17 +367,17 @@ fn the_text_stays_in_place_while_the_play_advances() {
         // To a text, to a question, and to the first text with another pane below it.
         for (number, key) in [(3, "b"), (5, "PgDn"), (14, "PgDn")] {
             window.press_until("PgDn", |it| {
-                it.app.simulation.texts().expect("it has texts").told >= number
+                it.app.simulation.text_counts().expect("it has texts").told >= number
             });
             let before = window.layout();
             window.press_and_step(key, 3).sees(&format!("{number} of 19"));
-            assert!(window.app.simulation.is_telling(), "{number}");
+            assert!(window.app.simulation.narrator().is_playing(), "{number}");
             let on_way = window.layout();
             window.finish_work();
             let after = window.layout();
             assert_eq!(on_way, after, "{number} at {size:?}");
-            let top = |layout: &granary::tui::layout::Layout| {
-                layout.reading.map(|area| (area.x, area.y, area.width))
+            let top = |layout: &granary::tui::state::layout::Layout| {
+                layout.reading_area.map(|area| (area.x, area.y, area.width))
             };
             assert_eq!(top(&before), top(&after), "{number} at {size:?}");
         }
@@ -545,7 +553,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     window.sees("2 First election").sees("s5, whose timer shows 3").keys("b");
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
-    let number = window.app.simulation.texts().expect("it has texts").told;
+    let number = window.app.simulation.text_counts().expect("it has texts").told;
     let mut guard = LoopGuard::new("the restart");
     while !window.keys("R").status_line().contains("started again") {
         guard.count();
@@ -569,7 +577,7 @@ fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     // The first question of this lesson is answered only some texts later.
     window.line("open lessons/log-conflict-repair");
     let mut guard = LoopGuard::new("the text");
-    while window.app.simulation.texts().expect("it has texts").told < 10 {
+    while window.app.simulation.text_counts().expect("it has texts").told < 10 {
         guard.count();
         let is_question = matches!(window.app.simulation.page(), Some(Page::Question(_)));
         window.keys(if is_question { "a" } else { "PgDn" });
@@ -662,7 +670,7 @@ fn a_saved_hand_in_reaches_the_goal_when_it_is_graded() {
 fn without_a_solution_a_claim_of_impossible_is_only_recorded() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn PgDn 0").sees("You say that it cannot be done.");
-    let text = window.app.simulation.hand_in("Ada").expect("there is a task");
+    let (text, _) = best_hand_in(&window.app.simulation, Some("Ada")).expect("there is a task");
     assert!(text.ends_with("mark hand-in\nmark impossible\n"), "{text}");
 }
 
@@ -682,7 +690,7 @@ fn a_solution_that_works_in_the_window_also_passes_as_a_hand_in() {
             window.line(statement_text(statement).trim_start_matches("solve: "));
             window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
         }
-        let text = window.app.simulation.hand_in("Ada").expect("there is a task");
+        let (text, _) = best_hand_in(&window.app.simulation, Some("Ada")).expect("there is a task");
         let exercise = Exercise::of(whole.clone()).expect("it has a goal");
         let grade = exercise.grade(&parse_play(&text).expect("it is a play"));
         let is_reached = matches!(grade.outcome, Judgement::Reached(_));
@@ -762,12 +770,15 @@ fn a_task_reported_as_lost_is_never_solved_afterwards() {
                     let line = any_step(&mut rng, nodes);
                     let Ok(parsed) = simulation.parse(&line) else { continue };
                     let actions = parsed.iter().filter_map(|statement| statement.what.action());
-                    if actions.into_iter().any(|action| simulation.refusal(&[], action).is_some()) {
+                    if actions
+                        .into_iter()
+                        .any(|action| simulation.task_refusal(&[], action).is_some())
+                    {
                         continue;
                     }
                     simulation.queue_all(parsed);
                     simulation.run_until_idle();
-                    match simulation.task_state() {
+                    match simulation.attempt().and_then(|it| it.state()) {
                         Some(TaskState::Missed(why)) => _ = since.get_or_insert((step, why)),
                         Some(TaskState::Done { .. }) => {
                             assert_eq!(since, None, "{} {place}, seed {seed}", play.name);

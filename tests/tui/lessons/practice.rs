@@ -8,8 +8,8 @@ use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question};
 use granary::session::{OpenPlay, Page};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 fn title(window: &TestWindow) -> String {
     window.app.simulation.play().map(|(open, _)| open.name.clone()).unwrap_or_default()

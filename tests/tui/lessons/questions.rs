@@ -67,7 +67,7 @@ fn figure_8_says_what_its_own_run_does_without_the_rule() {
     let text = format!("{rule_off}\nexpect live log=[1 3] and two = unknown");
     let mut simulation = TestWindow::playing(&text).app.simulation;
     // Bounded: each turn runs one statement of the play.
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         let outcome = simulation.run_until_idle();
         assert!(!matches!(outcome, Some(StatementOutcome::Failed { .. })), "{outcome:?}");
     }

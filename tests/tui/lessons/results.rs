@@ -28,7 +28,7 @@ fn answer(window: &mut TestWindow, offsets: &[usize]) {
     for offset in offsets {
         window.press_until("PgDn", |it| it.is_at_question());
         let Some(Page::Question(index)) = window.app.simulation.page() else { unreachable!() };
-        let question = window.app.simulation.question(index).expect("it is a question");
+        let question = window.app.simulation.quiz().question(index).expect("it is a question");
         let choice = (question.right + offset) % question.choices.len();
         window.keys(&ANSWER_LETTERS[choice].to_lowercase().to_string());
     }

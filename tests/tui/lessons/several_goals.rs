@@ -5,8 +5,8 @@ use crate::support::shell::shell;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::write_session;
 use granary::session::{Simulation, reloading};
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 const FIRST: &str = "title \"Two\"\ncluster 3\nset pipeline off\nmark begin\nelect s1\nsettle\n\
                      goal s1 role=follower \"Depose s1.\"\nallow elect settle submit\n\

@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, at_task, first_task, reading_text};
 use granary::play::statement::Instruction;
 use granary::session::{CHALLENGES, LESSONS, Page, TaskState};
-use granary::tui::input::Key;
+use granary::tui::toolkit::input::Key;
 
 /// More ticks than any solution waits, and more presses than any lesson has texts.
 const PATIENCE: usize = 300;
@@ -73,9 +73,15 @@ fn follow(window: &mut TestWindow, solution: &str) {
 
 #[track_caller]
 fn assert_solves(window: &mut TestWindow, solution: &str) {
-    assert!(matches!(window.app.simulation.task_state(), Some(TaskState::NotYet(_))));
+    assert!(matches!(
+        window.app.simulation.attempt().and_then(|it| it.state()),
+        Some(TaskState::NotYet(_))
+    ));
     follow(window, solution);
-    let is_done = matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. }));
+    let is_done = matches!(
+        window.app.simulation.attempt().and_then(|it| it.state()),
+        Some(TaskState::Done { .. })
+    );
     assert!(is_done, "{solution}\n{}", window.shown());
 }
 

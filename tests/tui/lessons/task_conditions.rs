@@ -121,7 +121,10 @@ fn attempt(play: &str, statements: &str) -> (bool, String) {
 }
 
 fn is_done(window: &TestWindow) -> bool {
-    matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. }))
+    matches!(
+        window.app.simulation.attempt().and_then(|it| it.state()),
+        Some(TaskState::Done { .. })
+    )
 }
 
 #[test]

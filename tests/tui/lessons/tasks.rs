@@ -3,11 +3,14 @@
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use granary::session::TaskState;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 fn is_done(window: &TestWindow) -> bool {
-    matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. }))
+    matches!(
+        window.app.simulation.attempt().and_then(|it| it.state()),
+        Some(TaskState::Done { .. })
+    )
 }
 
 #[test]
@@ -102,7 +105,7 @@ fn a_task_says_why_a_server_keeps_the_entry_that_it_should_delete() {
 #[test]
 fn a_solved_task_says_when_its_goal_no_longer_holds() {
     let mut window = first_task("lessons/first-election");
-    let done = window.app.simulation.task().expect("it is a task").solution.clone();
+    let done = window.app.simulation.attempt().expect("it is a task").task.solution.clone();
     let statements = window.app.simulation.play().expect("it is open").0.play.statements.clone();
     for statement in &statements[done] {
         let line = granary::play::print::statement_text(statement);

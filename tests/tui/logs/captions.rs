@@ -5,8 +5,8 @@ use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::scenarios::{SIZES, after};
 use granary::ids::Term;
-use granary::session::shipped::all_shipped;
-use granary::tui::theme::Theme;
+use granary::session::course::shipped::all_shipped;
+use granary::tui::toolkit::theme::Theme;
 
 fn at_text(play: &str, words: &str) -> TestWindow {
     let mut window = TestWindow::shipped(play).sized(120, 30).without_colors();
@@ -44,7 +44,7 @@ fn no_built_in_text_gives_a_row_two_captions_or_repeats_one() {
     for shipped in all_shipped().filter(|shipped| shipped.text.contains("[s")) {
         let mut window = TestWindow::shipped(shipped.name).sized(120, 30);
         let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.next_of_play().is_some() {
+        while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
             let bottom = window.layout().places[0].area.bottom();

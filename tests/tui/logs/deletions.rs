@@ -6,7 +6,7 @@ use crate::support::window::scenarios::after;
 use granary::cluster::Action;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::session::Simulation;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::Modifier;
 
 /// s1 has two writes that the new leader, s2, lacks.
@@ -214,7 +214,7 @@ fn random_runs_show_every_entry_that_leaves_a_log() {
         });
         for action in actions {
             let before: Vec<_> = window.view().nodes().map(|node| node.log().clone()).collect();
-            window.app.simulation.begin(action);
+            window.app.simulation.queue_action(action);
             window.app.simulation.run_until_idle();
             for (slot, old_log) in before.iter().enumerate() {
                 let node = window.view().nodes().nth(slot).expect("no server disappears");

@@ -9,8 +9,8 @@ use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::input::Input;
-use granary::tui::keymap::chords;
+use granary::tui::toolkit::input::Input;
+use granary::tui::view_model::keymap::chords;
 
 fn written() -> TestWindow {
     after(5, "elect s3; settle; submit Town=Ulm; settle").sized(100, 30)

@@ -6,7 +6,7 @@ use crate::support::window::scenarios::after;
 use crate::tui::store::band::band;
 use granary::ids::Term;
 use granary::session::all_shipped;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::Modifier;
 
 const ONLY_THE_LEADER_KNOWS: &str = "elect s1; settle; submit set x 5; flush";
@@ -215,7 +215,7 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
     for play in all_shipped().filter(|play| play.name.starts_with("figure")) {
         let mut window = TestWindow::shipped(play.name);
         let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.next_of_play().is_some() {
+        while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             has_all(window.keys("PgDn"), play.name);
         }

@@ -27,7 +27,7 @@ fn the_grid_looks_the_same_in_a_short_and_in_a_long_log() {
         let grid = |entries| {
             let mut window = with_long_logs(entries).sized(size.0, size.1);
             let layout = window.layout();
-            let extent = window.app.view().extent(granary::tui::panes::Pane::Logs, &layout);
+            let extent = window.app.view().pane_extent(granary::tui::state::Pane::Logs, &layout);
             (extent.page, window)
         };
         let ((short, _), (full, _)) = (grid(1000), grid(100_000));

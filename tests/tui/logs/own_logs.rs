@@ -5,9 +5,9 @@ use granary::explain::logs::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;
 use granary::session::saved::journal::{FileChange, whole_text};
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::sheets::screen_reader_text;
-use granary::tui::update::LoopRequest;
+use granary::tui::screen::screen_reader::screen_reader_text;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 pub const SLIDE: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
 /// Logs with so many missing terms that the search uses up its budget.
@@ -201,7 +201,7 @@ fn logs_that_were_only_entered_are_kept_for_the_next_start_and_stay_hidden() {
     let mut window = with_logs(SLIDE);
     window.keys("Tab");
     window.app.simulation.saved_focus = window.app.ui.focus_words();
-    let Some(FileChange::Whole(session)) = window.app.simulation.write_down() else {
+    let Some(FileChange::Whole(session)) = window.app.simulation.take_file_change() else {
         panic!("nothing is saved");
     };
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));

@@ -2,7 +2,7 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 const OFFER: &str = "z] full logs";
 const WORDS: [&str; 5] = ["cake=lemon", "pie=apple", "jam=plum", "soup=leek", "fish=cod"];

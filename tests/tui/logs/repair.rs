@@ -3,7 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
 use crate::tui::store::band::band;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 const FIGURE_7: &str = "cluster 7
 set backtrack one

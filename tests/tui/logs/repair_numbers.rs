@@ -314,7 +314,7 @@ fn a_repair_does_not_list_the_entries_that_a_follower_keeps_because_a_rule_is_of
 fn repair_after(line: &str) -> String {
     let mut window = TestWindow::playing(&format!("cluster 3; {line}")).sized(200, 70);
     // Bounded: each turn runs one statement of the play.
-    while window.app.simulation.begin_next_of_play() {
+    while window.app.simulation.queue_next_statement() {
         window.app.simulation.run_until_idle();
     }
     let leader = window.leader();

@@ -3,7 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
 use granary::ids::{NodeId, Term};
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::{Color, Style};
 
 #[test]

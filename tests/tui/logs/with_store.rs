@@ -3,8 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::tui::store::band::band;
-use granary::tui::panes::Pane;
-use granary::tui::panes::store::Keys;
+use granary::tui::state::Pane;
+use granary::tui::view_model::store_keys::Keys;
 
 const SIZES: [(u16, u16); 5] = [(80, 24), (100, 30), (120, 30), (120, 40), (200, 45)];
 const URL: &str = "https://example.org/a/rather/long/path/to/a/page";

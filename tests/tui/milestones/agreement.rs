@@ -7,7 +7,7 @@ use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::node::{Event, Role};
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 const SETTINGS: [&str; 6] =
     ["pipeline off", "delay 1..3", "duplicate 10", "noop off", "backtrack one", "snapshot 8"];

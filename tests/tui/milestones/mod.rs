@@ -17,7 +17,7 @@ use granary::rng::SeededRng;
 use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{At, Simulation};
-use granary::tui::sheets::screen_reader_text;
+use granary::tui::screen::screen_reader::screen_reader_text;
 use ratatui::style::Modifier;
 
 /// s3 has just won. s1 and s2 have a write that it lacks, and the network is whole again.

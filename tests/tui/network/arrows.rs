@@ -4,7 +4,7 @@ use crate::support::card_reader::Card;
 use crate::support::window::TestWindow;
 use crate::support::window::network::{cards, network_lines};
 use crate::support::window::scenarios::after;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 const SIZES: [(u16, u16); 5] = [(80, 24), (100, 28), (120, 30), (120, 40), (200, 50)];
 

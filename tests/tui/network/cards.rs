@@ -4,7 +4,7 @@ use crate::support::card_reader::Card;
 use crate::support::window::TestWindow;
 use crate::support::window::network::cards;
 use crate::support::window::scenarios::after;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::layout::Size;
 
 const SIZES: [(u16, u16); 7] =

@@ -48,7 +48,10 @@ fn a_message_can_be_selected_from_the_list_and_delivered() {
         .sees("s3▸s5 vote request")
         .press_until("Up", |it| it.shown().contains("s2▸s5"));
     choose_from_menu(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass_ticks(2);
-    assert!(matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. })));
+    assert!(matches!(
+        window.app.simulation.attempt().and_then(|it| it.state()),
+        Some(TaskState::Done { .. })
+    ));
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! Messages have names, and a frame has one focus.
 
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::plain_layout;
 use crate::support::window::scenarios::{CONFLICT, after, pipelined_after};
-use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
+use granary::tui::state::layout::ReadingSpace;
 
 #[test]
 fn a_chip_has_a_word_where_there_is_room() {
@@ -127,9 +128,9 @@ fn the_leader_is_the_largest_shape_in_network() {
 #[test]
 fn second_lines_and_the_store_never_leave_less_network_than_at_80x24() {
     for servers in 1..=9 {
-        let needs =
-            LayoutNeeds { servers, reading: ReadingSpace::Nothing, zoom: None, stores: false };
-        let network = |width, height| Layout::of(width, height, &needs).inner(Pane::Network);
+        let network = |width, height| {
+            plain_layout((width, height), servers, ReadingSpace::Nothing).inner(Pane::Network)
+        };
         // Five servers have 13 lines there, and fewer servers need no more.
         let least = network(80, 24);
         for (width, height) in (80..200).flat_map(|width| (24..60).map(move |it| (width, it))) {

@@ -7,7 +7,7 @@ use crate::support::window::scenarios::after;
 use granary::cluster::{ClusterView, Setup};
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use std::collections::BTreeSet;

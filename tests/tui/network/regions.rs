@@ -6,10 +6,10 @@ use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::after;
 use granary::cluster::Setup;
 use granary::session::Simulation;
-use granary::tui::panes::network;
-use granary::tui::theme::{Palette, Theme};
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
+use granary::tui::cluster_panes::network;
+use granary::tui::state::Ui;
+use granary::tui::toolkit::theme::{Palette, Theme};
+use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

@@ -3,8 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
-use granary::tui::input::{Input, Key};
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::input::{Input, Key};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 #[test]
 fn esc_leaves_the_list_of_messages() {

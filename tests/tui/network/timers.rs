@@ -5,8 +5,8 @@ use crate::support::window::TestWindow;
 use crate::support::window::network::cards;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
-use granary::tui::panes::Pane;
-use granary::tui::theme::Theme;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::Theme;
 
 /// The ticks left in the table, for each server that has a number there.
 fn numbers(window: &mut TestWindow) -> Vec<u64> {

@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::after;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 /// The words of the title.
 fn title(window: &mut TestWindow) -> String {

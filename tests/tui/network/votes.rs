@@ -4,8 +4,8 @@ use crate::support::window::frame_text::text;
 use crate::support::window::network::{cards, network_lines};
 use crate::support::window::scenarios::{SIZES, after};
 use granary::node::Role;
-use granary::tui::panes::Pane;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 const SPLIT_VOTE: &str = "elect s1 s3 s5; deliver s3->s2; flush";
 

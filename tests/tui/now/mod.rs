@@ -9,7 +9,7 @@ use granary::cluster::Setup;
 use granary::ids::NodeId;
 use granary::play::parse_play;
 use granary::session::Simulation;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 fn with_prevote(nodes: u64) -> TestWindow {
     let mut setup = Setup { nodes, ..Setup::paper() };

@@ -5,8 +5,8 @@ use crate::support::window::scenarios::with_stored_key;
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::session::simulation::OpenPlay;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 #[test]
 fn a_lesson_can_be_left_for_a_new_cluster() {

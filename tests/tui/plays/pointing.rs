@@ -4,7 +4,7 @@ use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::play::pointing::without_pointing;
 use granary::session::Page;
-use granary::session::shipped::all_shipped;
+use granary::session::course::shipped::all_shipped;
 use ratatui::style::Modifier;
 
 fn at_text(text: &str) -> TestWindow {
@@ -145,14 +145,14 @@ fn every_entry_that_a_built_in_text_points_at_is_on_the_screen() {
     for shipped in all_shipped().filter(|shipped| shipped.text.contains("[s")) {
         let mut window = TestWindow::shipped(shipped.name);
         let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.next_of_play().is_some() {
+        while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
             let simulation = &window.app.simulation;
             let Some(Page::Text(index) | Page::Question(index)) = simulation.page() else {
                 continue;
             };
-            let text = simulation.text_at(index).expect("a text").to_owned();
+            let text = simulation.narrator().text_at(index).expect("a text").to_owned();
             assert!(!without_pointing(&text).contains("[s"), "{text}");
             for phrase in text.split('[').filter_map(|rest| Some(rest.split_once(']')?.0)) {
                 let Some((_, indexes)) = phrase.split_once('#') else { continue };

@@ -11,7 +11,7 @@ fn narration_between_texts_uses_no_abbreviations() {
     window.keys("PgDn").press_and_step("PgDn", 0);
     let mut read = String::new();
     let mut guard = LoopGuard::for_steps("the end of the work");
-    while window.app.simulation.is_telling() {
+    while window.app.simulation.narrator().is_playing() {
         guard.count();
         window.app.work(1);
         read += &window.reading_column();
@@ -24,7 +24,9 @@ fn narration_between_texts_uses_no_abbreviations() {
 #[test]
 fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
     let mut window = TestWindow::shipped("lessons/when-is-a-write-done");
-    window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 6));
+    window.press_until("PgDn", |it| {
+        it.app.simulation.text_counts().is_none_or(|texts| texts.told >= 6)
+    });
     window.sees("must write #1 to disk first").sees("s2 s3 s4 s5 are writing #1 to disk");
 }
 

@@ -22,7 +22,7 @@ fn footer(window: &mut TestWindow) -> String {
 
 /// The answer that was given to the lesson's question, from 0.
 fn guess(window: &TestWindow) -> Option<usize> {
-    window.app.simulation.guessed(2)
+    window.app.simulation.quiz().guess_at(2)
 }
 
 fn saved_run() -> Simulation {
@@ -185,9 +185,9 @@ fn right_and_left_turn_the_pages_unless_they_have_another_job() {
     let mut window = TestWindow::playing(LESSON);
     window.keys("Right").sees("First text.").keys("Right").sees("Who leads next");
     window.keys("Left").sees("First text.").keys("Right Right Right Right Right Left");
-    assert_eq!(window.app.simulation.guessed(2), None);
+    assert_eq!(window.app.simulation.quiz().guess_at(2), None);
     window.sees("Who leads next").keys("Enter").sees("It was s1.");
-    assert_eq!(window.app.simulation.guessed(2), Some(1));
+    assert_eq!(window.app.simulation.quiz().guess_at(2), Some(1));
     window.keys("2 Right").sees("It was s1.");
     assert!(window.app.ui.on_entry);
 }

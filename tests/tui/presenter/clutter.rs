@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::scenarios::{CONFLICT, after};
 use granary::session::At;
-use granary::tui::recording::picture;
+use granary::tui::app::recording::picture;
 
 #[test]
 fn a_running_clock_hides_pending_checks_and_keeps_the_timers() {

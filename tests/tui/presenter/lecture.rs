@@ -21,9 +21,12 @@ const MINUTE: u64 = 60_000_000;
 /// Advances to the text that contains `words`.
 fn go_to(words: &str, window: &mut TestWindow) {
     let mut guard = LoopGuard::new("the text");
-    while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
+    while !window.app.simulation.page_text().is_some_and(|text| text.contains(words)) {
         guard.count();
-        assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
+        assert!(
+            window.app.simulation.narrator().next_statement().is_some(),
+            "no text says `{words}`"
+        );
         window.keys("PgDn");
     }
 }
@@ -100,11 +103,14 @@ fn after_each_question_of_the_lecture_all_answers_fit() {
     window.app.present_lecture();
     let mut answers = 0;
     let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.next_of_play().is_some() {
+    while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         window.keys("PgDn");
         let Some(Page::Text(place)) = window.app.simulation.page() else { continue };
-        let Some(question) = window.app.simulation.question_of(place).cloned() else { continue };
+        let Some(question) = window.app.simulation.quiz().question_answered_by(place).cloned()
+        else {
+            continue;
+        };
         let shown = window.shown();
         for (letter, choice) in ('A'..).zip(&question.choices) {
             let begin = if choice.reply.is_some() {
@@ -131,7 +137,7 @@ fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
     go_to("A client writes x=3", &mut window);
     // `d` selects the newest message with an entry, and then drops it; PgDn returns to the lecture.
     window.keys("d").sees("append from s3 to").sees("d again").sees("A client writes x=3");
-    let dropped = window.app.view().message_at_hand().expect("it is chosen").number;
+    let dropped = window.app.view().focused_message().expect("it is chosen").number;
     window.keys("d");
     assert!(window.view().message_in_flight(dropped).is_none());
     window.keys("PgDn").sees("A client writes x=3");
@@ -182,7 +188,7 @@ fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
     window.app.present_lecture();
     window.keys("PgDn").app.now += 17 * MINUTE;
     let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.next_of_play().is_some() {
+    while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         window.keys("PgDn").app.ui.status = None;
         let shown = window.shown();
@@ -228,7 +234,7 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
     window.app.present_lecture();
     let below = u16::try_from(window.view().node_count()).expect("there are few") + 4;
     let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.next_of_play().is_some() {
+    while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         let frame = window.keys("PgDn").frame();
         let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";

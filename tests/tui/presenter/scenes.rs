@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::ui::Ui;
+use granary::tui::state::Ui;
 use std::collections::BTreeSet;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 30), (200, 50)];

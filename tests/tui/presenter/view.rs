@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::play::pointing::without_pointing;
 use granary::session::{LESSONS, Page};
-use granary::tui::ui::Ui;
+use granary::tui::state::Ui;
 use std::collections::BTreeSet;
 
 /// The text beside the network, or beside the stores, in one line.
@@ -21,7 +21,7 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
     window.keys("V");
     let (mut first_entries, mut longest) = (BTreeSet::new(), 0);
     let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.next_of_play().is_some() {
+    while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         window.keys("PgDn").misses("PgDn").misses("─ Servers");
         window.app.ui.status = None;
@@ -33,7 +33,7 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
         }
         first_entries.extend(lines[2].find('1'));
         longest = longest.max(window.app.view().last_index().0);
-        let (Some(Page::Text(_)), Some(text)) = (page, window.app.simulation.note()) else {
+        let (Some(Page::Text(_)), Some(text)) = (page, window.app.simulation.page_text()) else {
             continue;
         };
         let has_stores = window.app.simulation.shows_stores();
@@ -77,7 +77,7 @@ fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     window.press_until("PgDn", |it| {
-        it.app.simulation.note().is_some_and(|text| text.contains("One of the four"))
+        it.app.simulation.page_text().is_some_and(|text| text.contains("One of the four"))
     });
     window.sees("│ x=2").sees("10  ▏1✓ x=1 ▏1✓ x=2");
     for size in [(79, 24), (72, 24)] {
@@ -120,7 +120,8 @@ fn a_question_has_its_answers_beside_the_network() {
         window.keys("V");
         window.press_until("PgDn", |it| it.is_at_question());
         let Some(Page::Question(place)) = window.app.simulation.page() else { continue };
-        let last = window.app.simulation.question(place).and_then(|asked| asked.choices.last());
+        let last =
+            window.app.simulation.quiz().question(place).and_then(|asked| asked.choices.last());
         let last = last.expect("it has answers").text.to_string();
         assert!(side_text(&window.shown(), false).ends_with(&last), "{last}:\n{}", window.shown());
     }
@@ -160,11 +161,11 @@ fn a_small_window_shows_the_last_reply_in_full() {
         guard.count();
         let simulation = &window.keys("PgDn").app.simulation;
         let Some(Page::Text(place)) = simulation.page() else { continue };
-        let Some(question) = simulation.question_of(place) else { continue };
+        let Some(question) = simulation.quiz().question_answered_by(place) else { continue };
         break question.choices.iter().filter_map(|one| one.reply.clone()).collect::<Vec<_>>();
     };
     window.app.ui.status = None;
-    let begin = format!("A  ✓ {}", &window.app.simulation.note().expect("an answer")[..12]);
+    let begin = format!("A  ✓ {}", &window.app.simulation.page_text().expect("an answer")[..12]);
     // The letter of the right answer is indented by one column.
     let column = usize::from(window.position_of(&begin).0) - 1;
     let shown = window.shown();

@@ -10,8 +10,8 @@ use granary::rng::{Purpose, SeededRng};
 use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::{replay_statements, saved_text};
 use granary::session::{Simulation, StatementOutcome};
-use granary::tui::input::Key;
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::Key;
 use serde_json::{Value, json};
 
 #[test]
@@ -276,7 +276,7 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
         {
             let mut reopened = TestWindow::playing(&text).app.simulation;
             let mut guard = LoopGuard::new("the end of the play");
-            while reopened.begin_next_of_play() {
+            while reopened.queue_next_statement() {
                 guard.count();
                 let outcome = reopened.run_until_idle();
                 assert!(!matches!(outcome, Some(StatementOutcome::Failed { .. })), "{text}");

@@ -5,10 +5,10 @@ use crate::support::cli::{run, run_with};
 use crate::support::window::TestWindow;
 use granary::ids::Tick;
 use granary::play::parse_play;
-use granary::tui::decode::Decoder;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::theme::Palette;
-use granary::tui::update::LoopRequest;
+use granary::tui::state::LoopRequest;
+use granary::tui::toolkit::input::decode::Decoder;
+use granary::tui::toolkit::input::{Key, KeyCode};
+use granary::tui::toolkit::theme::Palette;
 
 #[test]
 fn a_server_has_the_same_spellings_in_every_statement() {

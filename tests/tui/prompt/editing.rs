@@ -1,15 +1,15 @@
 //! Line editing at the prompt: the cursor, completion, history and suggestions.
 
 use crate::support::window::TestWindow;
-use granary::tui::groups::groups;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::prompt::{
+use granary::tui::parsers::groups::groups;
+use granary::tui::state::Ui;
+use granary::tui::state::prompt::{
     Candidate, EDITS, HISTORY_MAX, LINE_MAX, Prompt, PromptKind, TypedLines,
 };
-use granary::tui::ui::Ui;
+use granary::tui::toolkit::input::{Key, KeyCode};
 
 fn prompt(text: &str) -> Prompt {
-    Prompt::open(PromptKind::Verb, text)
+    Prompt::open(PromptKind::Command, text)
 }
 
 /// The line with `^` at the cursor.
@@ -226,7 +226,7 @@ fn each_kind_of_prompt_has_its_own_history() {
     ui.open_prompt(PromptKind::Search, "");
     assert!(ui.browse_history(false));
     assert_eq!(ui.prompt.as_ref().map(Prompt::text), Some("leader"));
-    ui.open_prompt(PromptKind::Verb, "submit set ");
+    ui.open_prompt(PromptKind::Command, "submit set ");
     assert!(ui.browse_history(false));
     assert_eq!(ui.prompt.as_ref().map(Prompt::text), Some("heal"));
     assert!(ui.browse_history(true));
@@ -248,7 +248,7 @@ fn typing_or_pasting_replaces_a_suggested_name() {
     edited.edit(Key::plain(KeyCode::Home));
     edited.edit(Key::char('x'));
     assert_eq!(edited.text(), "xrun.play", "a line that is edited is one's own");
-    let mut verb = Prompt::open(PromptKind::Verb, "submit set ");
+    let mut verb = Prompt::open(PromptKind::Command, "submit set ");
     verb.edit(Key::char('x'));
     assert_eq!(verb.text(), "submit set x", "a beginning stays");
 }

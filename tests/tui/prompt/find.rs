@@ -1,8 +1,8 @@
 //! The `find` command in the window: progress, cancelling with Esc, and its results.
 
 use crate::support::window::TestWindow;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::window_verbs::complete;
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
+use granary::tui::view_model::window_verbs::complete;
 
 fn led_by_s1() -> TestWindow {
     let mut window = TestWindow::playing("cluster 5\nset election off\n").sized(120, 40);

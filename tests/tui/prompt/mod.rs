@@ -11,7 +11,7 @@ mod wording;
 
 use crate::support::window::TestWindow;
 use granary::session::saved::saving::replay_statements;
-use granary::tui::input::Input;
+use granary::tui::toolkit::input::Input;
 
 const ELECTION: &str = "elect s1; settle";
 

@@ -4,9 +4,8 @@ use crate::support::window::scenarios::elected;
 use crate::support::window::{SLICE, TestWindow};
 use granary::ids::{NodeId, Tick};
 use granary::play::verbs::verbs;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::panes::Pane;
-use granary::tui::update::LoopRequest;
+use granary::tui::state::{LoopRequest, Pane};
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 const ENTER: Input = Input::Key(Key::plain(KeyCode::Enter));
 const ESC: Input = Input::Key(Key::plain(KeyCode::Esc));
@@ -166,8 +165,8 @@ fn search_finds_words_in_the_feed_and_the_store() {
     window.keys("/ nowhere Enter").sees("no match for nowhere").keys("Esc");
     let mut window = window.sized(200, 60);
     window.keys("Tab Tab / pear Enter");
-    assert_eq!(window.app.ui.focused(), Pane::Store);
-    assert_eq!(window.app.ui.scroll_of(window.app.ui.focused()).cursor, 1);
+    assert_eq!(window.app.ui.focused_pane(), Pane::Store);
+    assert_eq!(window.app.ui.pane_scroll(window.app.ui.focused_pane()).cursor, 1);
 }
 
 #[test]

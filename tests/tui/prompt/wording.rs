@@ -7,9 +7,9 @@ use crate::support::window::scenarios::with_stored_key;
 use granary::cluster::settings::Setup;
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::prompt::Prompt;
-use granary::tui::update::{App, LoopRequest};
+use granary::tui::state::prompt::Prompt;
+use granary::tui::state::{App, LoopRequest};
+use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 #[test]
 fn the_write_key_suggests_a_new_value_each_time() {
@@ -64,7 +64,7 @@ impl Driver {
     }
 
     fn press(&mut self, key: Key) {
-        self.app.prepare_frame(80, 24);
+        self.app.lay_out_frame(80, 24);
         self.app.update(&Input::Key(key));
         let mut guard = LoopGuard::for_steps("the end of the work");
         while let Some(said) = self.app.simulation.run_until_idle() {
@@ -156,11 +156,11 @@ fn common_command_words_from_other_programs_work() {
     walk.line('c', "x=5");
     assert_eq!(walk.typed(), None);
     walk.line(':', "help");
-    assert!(walk.app.ui.top().is_some());
+    assert!(walk.app.ui.top_pane().is_some());
     for word in ["q", "quit ", "exit"] {
         let mut walk = Driver::begin();
         walk.keys(":").keys(word);
-        walk.app.prepare_frame(80, 24);
+        walk.app.lay_out_frame(80, 24);
         let enter = Input::Key(Key::plain(KeyCode::Enter));
         assert_eq!(walk.app.update(&enter), LoopRequest::Quit, "{word}");
     }

@@ -7,7 +7,8 @@ use granary::ids::NodeId;
 use granary::node::Role;
 use granary::session::Page;
 use granary::session::course::role_play::ServerQuestion;
-use granary::tui::played_server::RolePlayStage;
+use granary::tui::features::role_play::continue_if_due;
+use granary::tui::state::played_server::RolePlayStage;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)];
 
@@ -43,7 +44,7 @@ fn role_play_asks_a_question_explains_the_answer_and_continues() {
     assert_eq!(vote(&window), Some(NodeId(1)));
     // The clock was paused before the question, so it stays paused.
     let now = window.app.now;
-    assert!(!window.app.go_on_in_time(now + 500_000_000));
+    assert!(!continue_if_due(&mut window.app, now + 500_000_000));
     window.keys("PgDn");
     assert_eq!(stage(&window), Some(RolePlayStage::Free));
 
@@ -53,7 +54,7 @@ fn role_play_asks_a_question_explains_the_answer_and_continues() {
         "s3 refuses to vote for s2: it has already voted for s1 in term 1 (§5.2)",
     );
     assert_eq!(vote(&window), Some(NodeId(1)), "the server does what it does");
-    assert!(!window.app.go_on_in_time(now + 500_000_000), "a wrong answer waits for a key");
+    assert!(!continue_if_due(&mut window.app, now + 500_000_000), "a wrong answer waits for a key");
     window.keys("PgDn").sees("1 of 2 right").line("be nobody").sees("1 of 2 answers were right.");
     assert_reads(&mut window, "whom to vote for: lesson 9 Who may win?");
     window.keys("PgDn").misses("you are s3");
@@ -88,7 +89,10 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
             // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
             window.sees("PAUSED").keys("PgDn").misses("Right.");
             let now = window.app.now;
-            assert!(!window.app.go_on_in_time(now) && window.app.go_on_in_time(now + 9_000_000));
+            assert!(
+                !continue_if_due(&mut window.app, now)
+                    && continue_if_due(&mut window.app, now + 9_000_000)
+            );
         }
         assert!(window.app.ui.is_running);
     }
@@ -157,7 +161,7 @@ fn every_question_of_the_role_play_lesson_can_be_answered() {
         guard.count();
         let asked =
             window.app.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked);
-        let Some(question) = asked.and_then(|played| played.being.question()).cloned() else {
+        let Some(question) = asked.and_then(|played| played.role_play.question()).cloned() else {
             window.keys("PgDn");
             continue;
         };
@@ -189,7 +193,7 @@ fn a_task_does_not_tell_a_server_what_it_cannot_know() {
         .misses("does not lead");
     window.keys("t A PgDn").line("flush");
     let mut guard = LoopGuard::new("the last question");
-    while window.app.ui.top() == Some(granary::tui::panes::Pane::Be) {
+    while window.app.ui.top_pane() == Some(granary::tui::state::Pane::Be) {
         guard.count();
         window.sees("A-").keys("A PgDn");
     }
@@ -263,7 +267,9 @@ fn only_messages_from_the_paper_cite_figure_2() {
 fn a_reopened_role_play_lesson_keeps_its_score() {
     let mut window = TestWindow::of(3);
     window.keys("L 2 2 Enter PgDn PgDn a PgDn");
-    window.press_until("PgDn", |it| it.app.simulation.texts().is_some_and(|texts| texts.told >= 2));
+    window.press_until("PgDn", |it| {
+        it.app.simulation.text_counts().is_some_and(|texts| texts.told >= 2)
+    });
     window.sees("you are s3: 1 of 1 right").keys("L 2 2 Enter").sees("2 of ");
     window.sees("you are s3: 1 of 1 right").keys("PgUp PgDn").misses("1 of 1 right");
 }

@@ -4,7 +4,7 @@ mod predictions;
 mod random;
 
 use crate::support::window::TestWindow;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 /// s1 leads term 4. s2 has three entries in conflict with it, and s3 has a short log.
 const CONFLICT: &str = "cluster 3; set noop off; set backtrack one; set heartbeat 9
@@ -17,7 +17,7 @@ fn window(header: &str) -> TestWindow {
 
 /// The lines of Now, with single spaces. Empty if Now is not shown.
 fn now(window: &mut TestWindow) -> Vec<String> {
-    let area = window.layout().offers;
+    let area = window.layout().completions;
     let frame = window.frame();
     let line = |y| {
         let text: String = (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();

@@ -9,12 +9,12 @@ use granary::cluster::event::{Cause, EventId, Fact};
 use granary::explain::WhyQuestion;
 use granary::node::Event;
 use granary::rng::{Purpose, SeededRng};
-use granary::session::be::scene::StepPreview;
-use granary::session::be::table::{QuestionRow, ROWS};
+use granary::session::course::role_play::scene::StepPreview;
+use granary::session::course::role_play::table::{QuestionRow, ROWS};
 use granary::session::feed::is_notable;
 use granary::transport::MessageNumber;
-use granary::tui::feed_rows::FeedRow;
-use granary::tui::step_words::StepWords;
+use granary::tui::feed::rows::FeedRow;
+use granary::tui::view_model::step_words::StepWords;
 
 const TEXTBOOK: &str = "set pipeline off; set backtrack one; set noop off";
 
@@ -142,7 +142,8 @@ fn entries_that_are_put_back_are_never_said_to_be_deleted() {
     let is_deletion = |it: &&ClusterEvent| matches!(it.fact, Fact::Node(Event::Truncated { .. }));
     let event = simulation.feed().newest_first().find(is_deletion).expect("s2 had a conflict");
     assert_eq!(simulation.explain(event).sentence(), "s2 deletes #2 (term 2)");
-    let deletion = simulation.why_deleted(event.node.expect("it is s2")).expect("it is known");
+    let deletion =
+        simulation.writes().why_deleted(event.node.expect("it is s2")).expect("it is known");
     assert_eq!(deletion.answer.question, "why did s2 delete #2?");
 }
 

@@ -2,8 +2,8 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::panes::Pane;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::Color;
 
 const WRITES: &str = "elect s2; settle; submit user=alice city=paris balance=100; settle";
@@ -182,7 +182,7 @@ fn what_covers_the_band_keeps_its_height_and_moves_no_log() {
         let logs = |row: &str| row.split_once('│').map(|(_, logs)| logs.replace(' ', "▏"));
         assert_eq!(logs(&window.row("s2")), logs(&row));
     }
-    assert_eq!(window.layout().offers.height, 14);
+    assert_eq!(window.layout().completions.height, 14);
     assert_eq!(window.keys("s").position_of("─ Store ─").1, band_y);
     // A tall window has room for both.
     window.sized(100, 45).keys("c n=2 Enter e").sees("─ Store ─").sees("Figure 2");

@@ -2,7 +2,7 @@
 
 use super::band::is_dim;
 use crate::support::window::TestWindow;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 /// s1 and s2 are cut off with x=5; the others have gone on to x=1.
 const SPLIT: &str = "elect s1; settle; submit x=5 y=7; settle; split 12|345; submit x=9; elect s3; settle; submit s3 x=1; settle";

@@ -12,8 +12,8 @@ use granary::command::Command;
 use granary::ids::Index;
 use granary::log::wire::decode_command;
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::panes::Pane;
-use granary::tui::pen::wipe;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::pen::wipe;
 use std::collections::{BTreeMap, BTreeSet};
 
 const STEMS: [&str; 8] = [

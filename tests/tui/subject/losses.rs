@@ -12,7 +12,7 @@ use granary::cluster::{Action, ClusterEvent, EventBuffer};
 use granary::node::Event;
 use granary::rng::{Purpose, SeededRng};
 use granary::transport::MessageKind;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use std::collections::BTreeSet;
 
 /// s1 and s4 have one other vote each, and their requests to s3 are in flight.

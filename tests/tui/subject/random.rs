@@ -11,7 +11,7 @@ use granary::node::Event;
 use granary::node::event::{AppendDenial, PrevoteDenial, VoteDenial};
 use granary::rng::{Purpose, SeededRng};
 use granary::transport::{AppendOutcome, MessageKind, MessageNumber};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
 

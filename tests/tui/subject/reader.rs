@@ -2,8 +2,8 @@
 
 use crate::support::card_reader::{Card, cards_in};
 use crate::support::window::TestWindow;
-use granary::tui::panes::Pane;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Modifier;

@@ -4,8 +4,8 @@ use super::reader::{Line, Picture, line, marks, selected_row};
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
-use granary::tui::panes::Pane;
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::{Palette, Theme};
 
 /// s1 and the stale leader s2 have three writes that conflict with the log of s4, which leads term 3.
 const CONFLICT: &str = "2 t ssssss c tea=green Enter ssss p Enter c cake=lemon Enter c pie=apple Enter \

@@ -3,7 +3,7 @@
 use crate::support::environment::temp_folder;
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::terminal::{RunFiles, session_files};
+use granary::tui::frontends::terminal::session_files::{self, RunFiles};
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;

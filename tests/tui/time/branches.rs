@@ -4,7 +4,7 @@ use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
-use granary::tui::theme::Theme;
+use granary::tui::toolkit::theme::Theme;
 
 #[test]
 fn a_branch_comparison_shows_the_commands_of_differing_entries() {

@@ -1,10 +1,10 @@
 //! The pacing of ticks and frames, and the limits of the speed.
 
 use crate::support::loops::LoopGuard;
-use granary::tui::pace::{
+use granary::tui::state::Ui;
+use granary::tui::toolkit::pace::{
     BATCH_TIME, BatchSizer, CATCH_UP_MAX, FRAME_MIN, FrameLimiter, SPEEDS, Speed, TickPacer,
 };
-use granary::tui::ui::Ui;
 
 #[test]
 fn the_speed_stops_at_its_lowest_and_highest_setting() {

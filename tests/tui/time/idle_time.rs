@@ -2,8 +2,8 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::input::Input;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::input::Input;
 
 const SIZES: [(u16, u16); 4] = [(120, 36), (150, 40), (200, 50), (240, 60)];
 

@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::{after, chaos};
-use granary::tui::input::Input;
+use granary::tui::toolkit::input::Input;
 use std::collections::BTreeMap;
 
 pub fn running(line: &str, keys: &str) -> LiveWindow {

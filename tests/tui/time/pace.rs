@@ -132,7 +132,9 @@ fn the_way_to_a_text_takes_at_most_four_seconds_and_ends_at_the_same_moment() {
         let mut window = LiveWindow::of(TestWindow::shipped(name).app);
         let mut at_once = TestWindow::shipped(name);
         let mut guard = LoopGuard::new("the end of the play");
-        while at_once.app.simulation.next_of_play().is_some() && at_once.app.ui.played.is_none() {
+        while at_once.app.simulation.narrator().next_statement().is_some()
+            && at_once.app.ui.played.is_none()
+        {
             guard.count();
             at_once.keys("PgDn");
             window.run_for(SECOND).press(PGDN).run_for(4 * SECOND).0.device.frames.clear();

@@ -2,8 +2,8 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::input::Input;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::input::Input;
 
 fn has_time(window: &mut TestWindow) -> bool {
     window.layout().place(Pane::Time).is_some()

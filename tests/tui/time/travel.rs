@@ -21,9 +21,9 @@ const SIZES: [(u16, u16); 5] = [(80, 24), (60, 20), (120, 40), (40, 12), (200, 6
 fn path_independent_frame(window: &mut TestWindow) -> String {
     let size = std::mem::replace(&mut window.size, (80, 24));
     let ui = window.app.ui.clone();
-    window.app.ui = granary::tui::ui::Ui::default();
+    window.app.ui = granary::tui::state::Ui::default();
     window.app.ui.follows_leader = false;
-    window.app.ui.focus(granary::tui::panes::Pane::Store);
+    window.app.ui.focus_pane(granary::tui::state::Pane::Store);
     let shown = window.shown();
     window.app.ui = ui;
     window.size = size;

@@ -5,7 +5,7 @@ use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::session::feed::FEED_MAX;
-use granary::tui::step_words::receivers;
+use granary::tui::view_model::step_words::receivers;
 use std::collections::BTreeMap;
 
 /// How many messages each server has missed: according to the rows, and according to the events.
@@ -63,7 +63,7 @@ fn a_rejection_has_no_number_once_the_first_ones_are_forgotten() {
         pipelined_after(3, "elect s1; settle; lose s1->s3 append; submit s1 y=2; tick 60");
     window.keys("Tab Tab").sees("s3 rejects 10 appends");
     window.line(&format!("tick {}", 3 * FEED_MAX));
-    assert!(window.app.simulation.feed().gone() > 0);
+    assert!(window.app.simulation.feed().dropped_count() > 0);
     window.sees("s3 rejects more appends");
 }
 

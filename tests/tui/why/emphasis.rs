@@ -2,7 +2,7 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 use ratatui::buffer::Cell;
 use ratatui::style::Modifier;
 

@@ -4,7 +4,7 @@
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::explain::explain;
-use granary::tui::window_verbs::{WindowCommand, read};
+use granary::tui::view_model::window_verbs::{WindowCommand, read};
 
 struct Case {
     play: &'static str,
@@ -535,7 +535,7 @@ fn text_at_place(case: &Case) -> String {
     let play = case.play.replace("LED", LED);
     let mut window = TestWindow::playing(&play.replace(';', "\n")).sized(120, 40);
     let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.begin_next_of_play() {
+    while window.app.simulation.queue_next_statement() {
         guard.count();
         window.app.simulation.run_until_idle();
     }
@@ -564,7 +564,7 @@ fn answer(window: &TestWindow, question: &str) -> String {
     let simulation = &window.app.simulation;
     let answers = match read(question).expect("a question").expect("it can be read") {
         WindowCommand::Ask(question) => vec![simulation.why(question)],
-        WindowCommand::WhatIf(line) => simulation.what_if_read(&line).expect("it can be read"),
+        WindowCommand::WhatIf(line) => simulation.what_if_line(&line).expect("it can be read"),
         _ => panic!("no question: {question}"),
     };
     answers.iter().flat_map(granary::explain::why::Answer::lines).collect::<Vec<_>>().join("\n")

@@ -5,11 +5,12 @@ use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::play::verbs::verbs;
-use granary::tui::input::{Key, KeyCode};
-use granary::tui::panes::{PANES, Pane};
-use granary::tui::step_words::{StepWords, receivers};
-use granary::tui::view::View;
-use granary::tui::window_verbs::{WINDOW_VERBS, WindowCommand, complete, read};
+use granary::tui::screen::panes::PANES;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::input::{Key, KeyCode};
+use granary::tui::view_model::View;
+use granary::tui::view_model::step_words::{StepWords, receivers};
+use granary::tui::view_model::window_verbs::{WINDOW_VERBS, WindowCommand, complete, read};
 
 /// Five servers with their election timers off.
 fn without_timers() -> TestWindow {
@@ -25,7 +26,7 @@ fn committed() -> TestWindow {
 
 fn focus(window: &mut TestWindow, pane: Pane) {
     for _ in 0..PANES.len() {
-        if window.app.ui.focused() == pane {
+        if window.app.ui.focused_pane() == pane {
             return;
         }
         window.press(Key::plain(KeyCode::Tab));
@@ -36,7 +37,7 @@ fn focus(window: &mut TestWindow, pane: Pane) {
 /// The number of rows in Why, visible or not.
 fn rows_of_why(window: &mut TestWindow) -> usize {
     let layout = window.layout();
-    window.app.view().extent(Pane::Why, &layout).count
+    window.app.view().pane_extent(Pane::Why, &layout).count
 }
 
 #[test]
@@ -94,7 +95,7 @@ fn selecting_an_event_highlights_its_server_and_log_entry() {
     window.keys("appends #2 from Enter");
     let follower = window.app.ui.selected;
     assert_ne!(follower, NodeId(1));
-    assert_eq!(window.app.ui.scroll_of(Pane::Logs).cursor, 1, "the second column");
+    assert_eq!(window.app.ui.pane_scroll(Pane::Logs).cursor, 1, "the second column");
 }
 
 #[test]
@@ -157,7 +158,7 @@ fn a_leaders_details_name_the_servers_that_have_a_copy() {
 
 #[test]
 fn window_commands_parse_complete_and_do_not_clash_with_play_verbs() {
-    for (own, _, does) in WINDOW_VERBS {
+    for &(own, _, does) in WINDOW_VERBS {
         assert!(verbs().all(|verb| verb.word != own), "{own}");
         assert!(does.ends_with('.'));
         assert!(read(own).is_some(), "{own}");

@@ -3,7 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 /// The text of the Why pane, as one line.
 fn why_text(window: &mut TestWindow) -> String {

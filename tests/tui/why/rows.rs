@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::cluster::event::Fact;
 use granary::node::Event;
-use granary::tui::panes::Pane;
+use granary::tui::state::Pane;
 
 #[test]
 fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
@@ -96,7 +96,9 @@ fn counts_say_when_they_depend_on_majority_being_off() {
 #[test]
 fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     let mut window = TestWindow::shipped("figure-8");
-    window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 9));
+    window.press_until("PgDn", |it| {
+        it.app.simulation.text_counts().is_none_or(|texts| texts.told >= 9)
+    });
     window.size = (80, 28);
     let held = "s5 cannot advance its commitIndex yet";
     assert_eq!(window.sees(held).shown().matches(held).count(), 1, "{}", window.shown());
@@ -154,7 +156,7 @@ fn clients_that_are_left_together_share_one_row() {
 fn a_reason_below_other_rows_names_its_event() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("elect s1; settle; submit x=5; settle").keys("/ appends Enter");
-    window.app.ui.scroll_of_mut(Pane::Why).top = window.app.ui.scroll_of(Pane::Why).cursor;
+    window.app.ui.pane_scroll_mut(Pane::Why).top = window.app.ui.pane_scroll(Pane::Why).cursor;
     window.sees("append #2 from s1 because their logs match");
 }
 

@@ -9,7 +9,7 @@ use crate::cli::output::{Output, print_error};
 use granary::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
 use granary::play::print::{condition_text, play_text};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
-use granary::tui::terminal::files;
+use granary::tui::frontends::terminal::files;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -18,7 +18,7 @@ use args::FuzzArgs;
 use findings::Findings;
 use granary::fuzz::options::FUZZED_NODES_MAX;
 use granary::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, search_seed};
-use granary::tui::terminal::panics;
+use granary::tui::frontends::terminal::panics;
 use progress::FuzzProgress;
 use records::SummaryLine;
 use std::collections::BTreeMap;

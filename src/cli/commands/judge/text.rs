@@ -5,7 +5,7 @@ use super::options::FieldArgs;
 use crate::cli::output::Output;
 use crate::cli::wrap::{padded, width_of};
 use granary::judge::{Note, TraceLine, TraceOutcome, TraceVerdict};
-use granary::tui::sheets::wrap_hanging;
+use granary::tui::toolkit::wrap::wrap_hanging;
 
 const COLUMNS: u16 = 100;
 /// How many other traces with the same cause are named.

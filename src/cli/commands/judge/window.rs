@@ -9,10 +9,10 @@ use crate::cli::sources::{STDIN, display_name};
 use anyhow::{Context, Result, anyhow, bail};
 use granary::judge::TraceOutcome;
 use granary::judge::replay::TraceReplay;
-use granary::tui::terminal::run::ExitReason;
-use granary::tui::terminal::{self, trace};
-use granary::tui::theme::Palette;
-use granary::tui::trace::TraceWindow;
+use granary::tui::frontends::terminal::run::ExitReason;
+use granary::tui::frontends::terminal::{self, trace};
+use granary::tui::frontends::trace::TraceWindow;
+use granary::tui::toolkit::theme::Palette;
 use std::path::Path;
 
 /// Opens the trace that the options name, and returns the exit code. Returns `None` if the file is not a trace.

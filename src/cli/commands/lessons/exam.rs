@@ -46,7 +46,7 @@ pub fn print_sheet(play: Play, out: &mut Output) {
 /// Runs a play, and calls `visit` with each instruction and the cluster after it.
 fn for_each_instruction(play: Play, mut visit: impl FnMut(&Instruction, ClusterView<'_>)) {
     let mut simulation = Simulation::open(OpenPlay::new("", play));
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         simulation.run_until_idle();
         let Some((open_play, statements_done)) = simulation.play() else { break };
         visit(&open_play.play.statements[statements_done - 1].what, simulation.view());

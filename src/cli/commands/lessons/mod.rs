@@ -243,8 +243,8 @@ pub(super) fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
 fn print_texts(open_play: OpenPlay, out: &mut Output) {
     let mut simulation = Simulation::open(open_play);
     let mut number = 0;
-    while let Some(next) = simulation.next_of_play().cloned()
-        && simulation.begin_next_of_play()
+    while let Some(next) = simulation.narrator().next_statement().cloned()
+        && simulation.queue_next_statement()
     {
         simulation.run_until_idle();
         let Some((open_play, statements_done)) = simulation.play() else { return };
@@ -265,7 +265,7 @@ fn print_texts(open_play: OpenPlay, out: &mut Output) {
         }
         // In a user's play, the latest event may have nothing to do with the question.
         if open_play.shipped.is_some()
-            && let Some(event) = simulation.deciding_event(index)
+            && let Some(event) = simulation.quiz().deciding_event(index, simulation.feed())
         {
             paragraph("     Why: ", &simulation.explain(event).to_string(), out);
         }

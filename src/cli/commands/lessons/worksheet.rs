@@ -68,7 +68,7 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let mut number = 0;
     // A chapter's title is printed only once something follows it.
     let mut chapter = None;
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         simulation.run_until_idle();
         let Some((open_play, statements_done)) = simulation.play() else { break };
         let statements = &open_play.play.statements;

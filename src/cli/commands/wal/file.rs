@@ -4,7 +4,7 @@ use crate::cli::os;
 use crate::cli::sources::{STDIN, display_name};
 use anyhow::{Context, Result, bail};
 use granary::ids::Index;
-use granary::tui::terminal::files::sync_if_supported;
+use granary::user_files::sync_if_supported;
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read, Write};

@@ -5,7 +5,7 @@
 use crate::cli::output::print_error;
 use granary::session::Simulation;
 use granary::session::saved::saving::{crash_report, open_at_end};
-use granary::tui::terminal::{files, panics};
+use granary::tui::frontends::terminal::{files, panics};
 
 /// The base name of the file in which the run is saved.
 const PLAY_NAME: &str = "granary-bug";

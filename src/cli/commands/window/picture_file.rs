@@ -4,7 +4,8 @@ use crate::cli::output;
 use crate::cli::sources::{self, display_name};
 use anyhow::{Context, Result, ensure};
 use granary::session::saved::saving::shell_word;
-use granary::tui::terminal::files;
+use granary::tui::frontends::terminal::files;
+use granary::user_files;
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
@@ -13,7 +14,7 @@ use std::path::Path;
 /// play's name, as in `--svg figure-7`, which was probably meant as the input.
 pub(super) fn check(file: &Path, option: &str, format: &str, has_input: bool) -> Result<()> {
     let name = display_name(file.as_os_str());
-    let is_play = if files::is_stdout(file) {
+    let is_play = if user_files::is_stdout(file) {
         false
     } else if file.exists() {
         holds_play(file)
@@ -26,7 +27,7 @@ pub(super) fn check(file: &Path, option: &str, format: &str, has_input: bool) ->
         shell_word(&name),
         shell_word(&display_name(file.with_extension(format).as_os_str()))
     );
-    files::check_folder(file).with_context(|| format!("{name} cannot be written"))
+    user_files::check_folder(file).with_context(|| format!("{name} cannot be written"))
 }
 
 /// Whether `file` is an existing `.play` file, unless its contents show that one of these options wrote it.
@@ -45,7 +46,7 @@ fn starts_like_picture(file: &Path) -> bool {
 
 /// Writes the file, and warns if its extension suggests another format.
 pub(super) fn write(file: &Path, format: &str, text: &str) -> Result<()> {
-    if files::is_stdout(file) {
+    if user_files::is_stdout(file) {
         output::Output::open().write_raw(text.as_bytes());
         return Ok(());
     }

@@ -7,8 +7,9 @@ use granary::session::course::practice::is_problem;
 use granary::session::saved::saving::{
     has_task, line_in_play, open_at_end, replay_lines, shell_word,
 };
-use granary::tui::terminal::{self, RunFiles};
-use granary::tui::update::App;
+use granary::tui::frontends::terminal::screen;
+use granary::tui::frontends::terminal::session_files::RunFiles;
+use granary::tui::state::App;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
@@ -16,8 +17,7 @@ use std::path::Path;
 /// heading says which run each command opens.
 pub fn print(app: App, run_files: &mut RunFiles) {
     let is_terminal = io::stdout().is_terminal();
-    let columns =
-        if is_terminal && os::CAN_WRAP_COMMANDS { terminal::columns() } else { usize::MAX };
+    let columns = if is_terminal && os::CAN_WRAP_COMMANDS { screen::columns() } else { usize::MAX };
     let mut out = Output::open();
     let mut runs = app.into_runs().enumerate().peekable();
     while let Some((position, (mut simulation, file))) = runs.next() {

@@ -3,10 +3,10 @@
 use super::args::WindowArgs;
 use crate::cli::os;
 use anyhow::{Context, Result};
-use granary::tui::preferences::Preferences;
-use granary::tui::terminal::Screen;
-use granary::tui::terminal_info::{ColorChoice, TerminalInfo};
-use granary::tui::theme::{Palette, Theme};
+use granary::tui::frontends::terminal::screen::Screen;
+use granary::tui::state::preferences::Preferences;
+use granary::tui::toolkit::terminal_info::{ColorChoice, TerminalInfo};
+use granary::tui::toolkit::theme::{Palette, Theme};
 use std::io::{self, IsTerminal};
 
 /// Takes over the terminal, with the colours and mouse mode that the options ask for.

@@ -7,9 +7,6 @@ use super::super::codec::{FRAME_HEAD_BYTES, frame_at};
 use super::super::wire::PAYLOAD_MIN;
 use super::HEADER;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_wal_frames::*;
-
 /// A frame with a good checksum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WalFrame<'a> {

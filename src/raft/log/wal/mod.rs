@@ -29,9 +29,6 @@ pub use frames::{WalFrame, WalFrames, frames};
 pub use recovery::{Recovery, Strictness, WalContents, read_on, recover};
 pub use replay::{Breach, CorruptionKind, Finding, WalCorruption};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_wal::*;
-
 /// The file header: "GRAN", then the version.
 pub const HEADER: [u8; 8] = *b"GRAN\x01\0\0\0";
 /// The size of a save mark with its frame, in bytes. Every save has this overhead.

@@ -14,9 +14,6 @@ use super::frames::frames_from;
 use super::replay::{CorruptionKind, Finding, WalCorruption, WalReplay};
 use super::{HEADER, NEW_FILE_BYTES, SECTOR_BYTES};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_wal_recovery::*;
-
 /// The length of "GRAN" in the header.
 const MAGIC_BYTES: usize = 4;
 

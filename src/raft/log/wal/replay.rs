@@ -12,9 +12,6 @@ use super::recovery::{Strictness, WalContents};
 use crate::raft::ids::{Index, NodeId, TERM_MAX, Term};
 use thiserror::Error;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::log_wal_replay::*;
-
 /// Corruption in a file, which must not be opened.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 #[error("damaged at byte {at}: {}", .flaw.reason())]

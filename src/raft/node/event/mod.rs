@@ -29,9 +29,6 @@ use serde::{Serialize, Serializer};
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
 pub use words::{Sentence, Wording};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_event::*;
-
 /// An event, with the disabled rule that caused it, if any.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Decision {

@@ -14,9 +14,6 @@ pub use elections::{
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_event_reasons::*;
-
 /// Why a membership change is refused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]

@@ -3,9 +3,6 @@
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_event_words::*;
-
 /// What happened, and why. Unless `what` names a subject, the subject is the server on which the event happened.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {

@@ -7,9 +7,6 @@ use crate::raft::node::quorum::Quorum;
 use crate::raft::node::role::Role;
 use std::cmp::Ordering;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_rules_commit::*;
-
 /// The input of [`commit_by_counting`]: facts about the entry that a leader tries to commit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CountFacts {

@@ -8,9 +8,6 @@ use crate::raft::node::event::PrevoteDenial;
 use crate::raft::node::quorum::Quorum;
 use serde::Serialize;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_rules_prevote::*;
-
 /// A node's last contact with its leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct LeaderContact {

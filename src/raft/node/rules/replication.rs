@@ -9,9 +9,6 @@ use crate::raft::node::settings::Backtrack;
 use crate::raft::transport::AppendOutcome;
 use std::cmp::Ordering;
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_rules_replication::*;
-
 /// Whether a node in this role takes a client's command into its log (`only-leader-appends`).
 pub fn may_append(rules: Rules, role: Role) -> bool {
     role == Role::Leader || !rules.is_on(RuleName::OnlyLeaderAppends)

@@ -4,9 +4,6 @@ use super::{RuleName, Rules};
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::{LogPosition, Members};
 
-#[doc(hidden)]
-pub use crate::raft::old_names::node_rules_snapshots::*;
-
 /// What a follower knows when a snapshot arrives.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SnapshotFacts {

@@ -18,7 +18,7 @@ use std::fmt::Write;
 
 /// What a student is told about a hand-in.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Standing {
+pub enum Standing {
     /// It reaches this many of the exercise's goals, but not all.
     Unfinished { reached: usize, goals: usize },
     /// It reaches all goals.
@@ -49,10 +49,7 @@ pub(crate) fn has_solved_task(simulation: &Simulation) -> bool {
 
 /// Writes the attempt that answers the most goals and passes grading, or else the first that fails. On a tie, the current
 /// attempt comes first, and then the newest. Returns `None` if there is none, or if the text is too long for a play.
-pub(crate) fn best_hand_in(
-    simulation: &Simulation,
-    student: Option<&str>,
-) -> Option<(String, Standing)> {
+pub fn best_hand_in(simulation: &Simulation, student: Option<&str>) -> Option<(String, Standing)> {
     let (open, _) = simulation.play()?;
     let attempt = simulation.attempt();
     let mut candidates = Vec::new();

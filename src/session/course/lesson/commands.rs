@@ -11,12 +11,12 @@ use crate::sim::search::Moves;
 
 #[doc(hidden)]
 impl Simulation {
-    pub(crate) fn quiz(&self) -> Quiz<'_> {
+    pub fn quiz(&self) -> Quiz<'_> {
         Quiz { narrator: self.narrator(), student: &self.student }
     }
 
     /// The student's attempt at the current task; `None` outside a task.
-    pub(crate) fn attempt(&self) -> Option<Attempt<'_>> {
+    pub fn attempt(&self) -> Option<Attempt<'_>> {
         Attempt::current(self.narrator(), &self.student)
     }
 
@@ -115,7 +115,7 @@ impl Simulation {
 
     /// Returns why the task forbids `next` after the `earlier_actions` of the same input line, if it does. If acting
     /// now would start a task, that task's limits apply.
-    pub(crate) fn task_refusal(
+    pub fn task_refusal(
         &self,
         earlier_actions: &[Action],
         next: &Action,

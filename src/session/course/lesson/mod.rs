@@ -14,9 +14,6 @@ pub use tasks::{ClaimVerdict, TaskState};
 use crate::sim::history::{History, Moment};
 use std::collections::{BTreeMap, BTreeSet};
 
-#[doc(hidden)]
-pub use crate::session::old_names::course_lesson::*;
-
 /// A student's guesses, hints and claims in the open play.
 #[derive(Clone, Debug, Default)]
 pub struct Student {

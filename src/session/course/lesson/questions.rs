@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 /// A view of the open play's questions, with the student's guesses.
 #[derive(Clone, Copy)]
-pub(crate) struct Quiz<'a> {
+pub struct Quiz<'a> {
     pub(super) narrator: Narrator<'a>,
     pub(super) student: &'a Student,
 }
@@ -31,7 +31,7 @@ impl<'a> Quiz<'a> {
     }
 
     /// The question at this index of the open play.
-    pub(crate) fn question(self, index: usize) -> Option<&'a Arc<Question>> {
+    pub fn question(self, index: usize) -> Option<&'a Arc<Question>> {
         match &self.narrator.story.statements().get(index)?.what {
             Instruction::Ask(question) => Some(question),
             _ => None,
@@ -39,11 +39,11 @@ impl<'a> Quiz<'a> {
     }
 
     /// The question that the text at this index answers.
-    pub(crate) fn question_answered_by(self, answer: usize) -> Option<&'a Arc<Question>> {
+    pub fn question_answered_by(self, answer: usize) -> Option<&'a Arc<Question>> {
         self.question(self.question_index(answer)?)
     }
 
-    pub(crate) fn guess_at(self, question: usize) -> Option<usize> {
+    pub fn guess_at(self, question: usize) -> Option<usize> {
         self.student.guesses.get(&question).map(|guesses| guesses.last)
     }
 
@@ -101,7 +101,7 @@ impl<'a> Quiz<'a> {
 
     /// The event that proves an answer right: the one named by an `expect` after the answer, or else the newest notable
     /// one.
-    pub(crate) fn deciding_event(self, answer: usize, feed: &'a Feed) -> Option<&'a ClusterEvent> {
+    pub fn deciding_event(self, answer: usize, feed: &'a Feed) -> Option<&'a ClusterEvent> {
         // Return early unless this text is an answer.
         self.question_index(answer)?;
         let after_answer = self.narrator.story.statements().get(answer + 1..)?.iter();

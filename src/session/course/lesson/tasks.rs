@@ -62,12 +62,12 @@ pub enum ClaimVerdict {
 }
 
 /// A view of the current task, and of what the student has done in it on the current path.
-pub(crate) struct Attempt<'a> {
+pub struct Attempt<'a> {
     story: &'a Story,
     history: &'a History,
     student: &'a Student,
     goal: usize,
-    pub(crate) task: Task<'a>,
+    pub task: Task<'a>,
     /// The cluster is still as the play left it.
     is_in_play: bool,
 }
@@ -138,7 +138,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// How far the student is; `None` if the goal holds, but no step has recorded that yet.
-    pub(crate) fn state(&self) -> Option<TaskState> {
+    pub fn state(&self) -> Option<TaskState> {
         if let Some(success) = self.moment_of_success() {
             let actions = count_actions(self.actions_until(success));
             let model = if self.has_solution() { count_actions(self.solution()) } else { actions };

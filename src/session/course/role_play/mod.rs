@@ -14,9 +14,6 @@ use crate::sim::play::Run;
 use scene::StepPreview;
 use table::{AskLimit, QuestionRow, ROWS};
 
-#[doc(hidden)]
-pub use crate::session::old_names::course_role_play::*;
-
 /// The server that a user plays, and the questions so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RolePlay {

@@ -15,9 +15,6 @@ use crate::sim::explain::Explanation;
 use crate::sim::explain::wording::{OnCopy, explain_in};
 use crate::sim::play::Run;
 
-#[doc(hidden)]
-pub use crate::session::old_names::course_role_play_scene::*;
-
 /// A server before a step, and its events in that step.
 pub struct StepPreview<'a> {
     pub cluster: ClusterView<'a>,

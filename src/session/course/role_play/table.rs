@@ -50,9 +50,6 @@ pub enum AskLimit {
 
 use AskLimit::{Always, AtMost};
 
-#[doc(hidden)]
-pub use crate::session::old_names::course_role_play_table::*;
-
 /// Every kind of question, in order of priority.
 #[rustfmt::skip]
 pub static ROWS: &[QuestionRow] = &[

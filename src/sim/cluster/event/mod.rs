@@ -22,9 +22,6 @@ use serde::Serialize;
 use std::sync::LazyLock;
 use strum::{EnumMessage, IntoStaticStr, VariantArray};
 
-#[doc(hidden)]
-pub use crate::sim::old_names::cluster_event::*;
-
 /// An event's number within a run, from 1. A replay assigns the same numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct EventId(pub u64);

@@ -26,9 +26,6 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, RequestId};
 use crate::sim::explain::Explanation;
 use ahead::{EventFilter, Lookahead, Suggestion};
 
-#[doc(hidden)]
-pub use crate::sim::old_names::explain_why::*;
-
 /// A question about the current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WhyQuestion {

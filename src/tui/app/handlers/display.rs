@@ -7,7 +7,7 @@ use crate::tui::state::{App, DiagramChoice, LoopRequest, Pane, Ui};
 impl App {
     /// Toggles the Store pane in the reading column, and closes any open list or answers.
     pub(crate) fn toggle_stores(&mut self) {
-        let had_overlay = self.ui.opened_pane().is_some();
+        let had_overlay = self.ui.opened.pane.is_some();
         self.ui.close_overlay();
         self.ui.log_panes.close_answers();
         self.ui.is_text_focused = false;

@@ -16,7 +16,7 @@ use crate::tui::parsers::file_name::{
     self, LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, PLAY_EXTENSION, RECORDING_EXTENSION,
     SLIDES_EXTENSION, is_file_name, next_name, split_extension,
 };
-use crate::tui::state::prompt::{LineKind, Prompt};
+use crate::tui::state::prompt::{Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -187,7 +187,7 @@ impl App {
     }
 
     fn open_save_prompt(&mut self, text: &str) -> &mut Prompt {
-        let kind = if hand_in::is_expected(self) { LineKind::Student } else { LineKind::Save };
+        let kind = if hand_in::is_expected(self) { PromptKind::Student } else { PromptKind::Save };
         prompt::open(self, kind, text)
     }
 

@@ -38,7 +38,7 @@ impl App {
 
     /// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect.
     pub(crate) fn start_clock_in_lecture(&mut self) {
-        if self.ui.log_space().is_lecture {
+        if self.ui.log_space.is_lecture {
             self.ui.start_clock();
         }
     }

@@ -4,7 +4,7 @@ mod actions;
 mod chaos;
 pub(super) mod display;
 mod explanations;
-pub(crate) mod export;
+pub mod export;
 mod lecture;
 mod links;
 mod message_report;

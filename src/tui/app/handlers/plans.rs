@@ -95,7 +95,7 @@ impl App {
                 self.run_handler(|app| app.run_and_echo(plan, "chaos"));
             }
             MenuAction::OpenPrompt(prefix, example) => {
-                prompt::open_line(self, PromptKind::Verb, &prefix);
+                prompt::open(self, PromptKind::Command, &prefix);
                 if let Some(prompt) = &mut self.ui.prompt {
                     prompt.suggest(&example);
                 }

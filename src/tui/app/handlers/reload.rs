@@ -60,7 +60,7 @@ impl App {
 
     fn has_user_work(&self) -> bool {
         let has_played_server =
-            self.ui.played.as_ref().is_some_and(|played| played.role_play().score().1 > 0);
+            self.ui.played.as_ref().is_some_and(|played| played.role_play.score().1 > 0);
         has_played_server || reloading::has_user_work(&self.simulation)
     }
 
@@ -100,7 +100,7 @@ impl App {
         self.ui.zoom = old_ui.zoom;
         self.ui.logs_only = old_ui.logs_only;
         self.ui.presents_zoomed = old_ui.presents_zoomed;
-        if old_ui.opened_pane() == Some(Pane::Help) {
+        if old_ui.opened.pane == Some(Pane::Help) {
             help::open_on(self, &old_ui.opened.typed);
             *self.ui.pane_scroll_mut(Pane::Help) = old_ui.pane_scroll(Pane::Help);
         }

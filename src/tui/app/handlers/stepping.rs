@@ -148,7 +148,7 @@ impl App {
 
     /// The event whose details are open, if a message caused it.
     fn message_event_in_details(&self) -> Option<EventId> {
-        if self.ui.opened_pane() != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
+        if self.ui.opened.pane != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
             return None;
         }
         let selected = self.view().selected_event()?;

@@ -87,7 +87,7 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
 
 /// The keys that perform a statement, if any: `t`, or `3 then t` if another server is selected.
 ///
-/// It compares words, because the released `NextStep` and `KeyBinding` both have their statements only as text.
+/// It compares words, because `NextStep` and `KeyBinding` both have their statements only as text.
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let binding = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?;
@@ -111,7 +111,7 @@ fn is_binding_for(binding: &KeyBinding, words: &[&str]) -> bool {
             && pattern.len() == words.len()
             && named_server(&pattern).is_some() == named_server(words).is_some()
     };
-    binding.key_modes.contains(&Mode::Panes) && binding.verb.split(", ").any(has_same_form)
+    binding.modes.contains(&Mode::Panes) && binding.verb.split(", ").any(has_same_form)
 }
 
 /// The server that must be selected before a statement's key is pressed. `None` if the selection can stay.

@@ -3,7 +3,7 @@
 //! With none of these selected, it shows the [`server`]. After a why-question, it shows the [`answers`].
 
 mod answers;
-pub(crate) mod server;
+pub mod server;
 
 use crate::raft::ids::Index;
 use crate::raft::log::{Entries, LogPosition, Payload};

@@ -49,7 +49,7 @@ use zoomed::ZoomedLogs;
 
 use style::{TableStyle, WIDTH_FOR_TITLES};
 
-pub(crate) const PANE: PaneRow = PaneRow {
+pub const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
     // The window calls `draw_panes` instead of `title` and `draw`, because the table has three titles.
     title: |view, width| {

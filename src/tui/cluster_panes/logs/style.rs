@@ -60,7 +60,7 @@ impl TableStyle {
             return Self::for_repair(view, area);
         }
         let width = area.width;
-        let play_space = view.ui.log_space();
+        let play_space = &view.ui.log_space;
         let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
         let usual_strip_width = match width {
             _ if has_variables || kind == TableKind::LogsOnly => 0,
@@ -159,7 +159,7 @@ impl TableStyle {
 
 /// Whether the play or the user may have given any command, other than the placeholders of preset entries.
 fn has_commands(view: &View<'_>) -> bool {
-    if view.ui.log_space().has_requests || view.cluster.last_request().0 > 0 {
+    if view.ui.log_space.has_requests || view.cluster.last_request().0 > 0 {
         return true;
     }
     let setup = view.simulation.setup();

@@ -41,7 +41,7 @@ use std::collections::BTreeSet;
 use subject_line::SubjectLine;
 use traffic::{Stroke, Traffic};
 
-pub(crate) const PANE: PaneRow = PaneRow {
+pub const PANE: PaneRow = PaneRow {
     pane: Pane::Network,
     name: "Network",
     title: heading::heading,

@@ -23,7 +23,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use table::{HEADER_ROWS, Table, VisibleKeys};
 
-pub(crate) const PANE: PaneRow = PaneRow {
+pub const PANE: PaneRow = PaneRow {
     pane: Pane::Store,
     name: "Clients and store",
     title,

@@ -32,7 +32,7 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 use std::ops::Range;
 
-pub(crate) const PANE: PaneRow = PaneRow {
+pub const PANE: PaneRow = PaneRow {
     pane: Pane::Why,
     name: "Why",
     title,

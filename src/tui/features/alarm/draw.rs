@@ -1,14 +1,14 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
 use crate::sim::check::Violation;
-use crate::tui::state::{Mode, Pane, modes};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Alarm,
     name: "Alarm",
-    modes: modes![Mode::Of(Pane::Alarm), Mode::Play, Mode::Panes, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Alarm), Mode::Play, Mode::Panes, Mode::Everywhere],
     sheet: Some(sheet),
     ..PANE_DEFAULTS
 };
@@ -25,7 +25,7 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
     }
-    if view.ui.alarm_details.has_cancelled_command() {
+    if view.ui.alarm.as_ref().is_some_and(|alarm| alarm.has_cancelled_command) {
         sheet.text("Your command has ended early.");
     }
     // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.

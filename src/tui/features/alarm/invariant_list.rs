@@ -1,14 +1,14 @@
 //! Invariant list: whether each one holds and, if not, which server violated it, when, and with which rules off.
 
 use crate::sim::check::{DiskLosses, INVARIANTS, Invariant, InvariantRow, Violation};
-use crate::tui::state::{Mode, Pane, Ui, modes};
+use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Invariants,
     name: "Invariants",
-    modes: modes![Mode::Of(Pane::Invariants), Mode::List, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Invariants), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     ..PANE_DEFAULTS
 };
@@ -38,7 +38,7 @@ pub(super) fn selected_invariant(ui: &Ui) -> Option<Invariant> {
 }
 
 /// Whether the selected invariant has been violated.
-pub fn is_broken(view: &View<'_>) -> bool {
+pub(crate) fn is_broken(view: &View<'_>) -> bool {
     selected_invariant(view.ui).is_some_and(|invariant| violation_of(view, invariant).is_some())
 }
 

@@ -6,13 +6,13 @@ use crate::tui::view_model::keymap::row::prelude::*;
 pub(crate) const GO_BEFORE_VIOLATION: KeyBinding =
     row(KeyGroup::Alarm, &[char_key('E', super::go_before_violation)], Always("last good"))
         .help("go to the moment right before the violation")
-        .within(modes![Mode::Of(Pane::Alarm)])
+        .within(&[Mode::Of(Pane::Alarm)])
         .footer(1);
 
 pub(crate) const DISMISS: KeyBinding =
     row(KeyGroup::Alarm, &[named_key(Enter, super::dismiss_and_resume)], Always("go on"))
         .help("close the alarm, and resume the clock if it was running")
-        .within(modes![Mode::Of(Pane::Alarm)])
+        .within(&[Mode::Of(Pane::Alarm)])
         .footer(1);
 
 pub(crate) const OPEN_INVARIANTS: KeyBinding =
@@ -28,6 +28,6 @@ pub(crate) const GO_BEFORE_SELECTED: KeyBinding = row(
 )
 .spelled("Enter E")
 .help("on an invariant: go to the last moment before it was violated")
-.within(modes![Mode::Of(Pane::Invariants)])
+.within(&[Mode::Of(Pane::Invariants)])
 .refusal(|view| refuse_if(!invariant_list::is_broken(view), "this invariant has held up to now"))
 .footer(1);

@@ -6,7 +6,7 @@ pub(crate) mod keys;
 
 use crate::session::Simulation;
 use crate::sim::check::Violation;
-use crate::tui::state::{AlarmDetails, App, Pane, Ui};
+use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input;
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
@@ -29,8 +29,8 @@ pub(crate) fn raise(app: &mut App, violations: Vec<Violation>) {
         return;
     }
     let was_cancelled = app.simulation.stop_at_alarm();
-    if was_cancelled {
-        app.ui.alarm_details.note_cancelled_command();
+    if let Some(alarm) = &mut app.ui.alarm {
+        alarm.has_cancelled_command = was_cancelled;
     }
 }
 
@@ -44,21 +44,21 @@ pub(crate) fn close_to_act(app: &mut App) {
 
 /// Opens the alarm, and pauses until the user has read it.
 pub(crate) fn show(app: &mut App, violations: Vec<Violation>) {
-    app.ui.open_alarm_and_pause(violations);
+    let step_keys = STEP_KEYS.map(|id| app.view().keymap.key(id));
+    let repeatable_key = app.last_key.map(|(key, _)| key).filter(|key| step_keys.contains(key));
+    app.ui.open_alarm_and_pause(violations, repeatable_key);
     // The alarm has the details, so keep the footer free for key hints.
     app.ui.clear_status();
     app.ui.close_overlay();
     *app.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();
-    let step_keys = STEP_KEYS.map(|id| app.view().keymap.key(id));
-    let repeatable_key = app.last_key.map(|(key, _)| key).filter(|key| step_keys.contains(key));
-    app.ui.alarm_details = AlarmDetails::new(repeatable_key);
 }
 
 /// Stops the key that raised an alarm from closing it unread.
 fn protect_unread(app: &mut App, KeyPress { key, previous_at, .. }: KeyPress) -> KeyResult {
     let is_shown = app.ui.top_pane() == Some(Pane::Alarm);
     let is_quick_repeat = app.now < previous_at.saturating_add(SEEN_MIN);
-    let is_ignored = app.ui.alarm_details.intercept(key, is_shown, is_quick_repeat);
+    let is_ignored =
+        app.ui.alarm.as_mut().is_some_and(|alarm| alarm.intercept(key, is_shown, is_quick_repeat));
     if !is_ignored {
         return Ok(());
     }

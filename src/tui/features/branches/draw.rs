@@ -6,7 +6,7 @@
 use crate::sim::history::{BranchId, History, Moment};
 use crate::sim::play::verbs::instruction_text;
 use crate::tui::state::layout::{split_left, split_top};
-use crate::tui::state::{Mode, Pane, modes};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
@@ -33,7 +33,7 @@ pub(super) const HANGING_INDENT: &str = "  ";
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Branches,
     name: "Branches",
-    modes: modes![Mode::Of(Pane::Branches), Mode::List, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Branches), Mode::List, Mode::Everywhere],
     title: |view, _| {
         let branch_count = view.simulation.history().tree().in_order().len();
         Heading::counting(view.theme, branch_count.to_string())
@@ -81,7 +81,7 @@ pub(super) fn selected_branch(view: &View<'_>) -> Option<BranchId> {
 }
 
 /// Whether the current moment is the end of the branch under the cursor.
-pub fn is_at_its_end(view: &View<'_>) -> bool {
+pub(crate) fn is_at_its_end(view: &View<'_>) -> bool {
     let history = view.simulation.history();
     selected_branch(view).is_some_and(|branch| history.end_of(branch) == history.here())
 }

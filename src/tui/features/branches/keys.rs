@@ -11,13 +11,13 @@ pub(crate) const OPEN: KeyBinding =
 pub(crate) const GO_TO_SELECTED: KeyBinding =
     row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::go_to_selected))], Always("go there"))
         .help("on a branch: go to its end")
-        .within(modes![Mode::Of(Pane::Branches)])
+        .within(&[Mode::Of(Pane::Branches)])
         .footer(1);
 
 pub(crate) const COMPARE: KeyBinding =
     row(KeyGroup::Lists, &[char_key('c', fallible!(super::compare_selected))], Always("compare"))
         .help("on a branch: compare it with this moment")
-        .within(modes![Mode::Of(Pane::Branches)])
+        .within(&[Mode::Of(Pane::Branches)])
         .refusal(|view| {
             refuse_if(
                 draw::is_at_its_end(view),

@@ -3,7 +3,7 @@
 
 use super::key_list::HelpLine;
 use super::search::{self, HelpAction, HelpItem};
-use crate::tui::state::{HelpPage, Mode, Pane, modes};
+use crate::tui::state::{HelpPage, Mode, Pane};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::Extent;
@@ -36,7 +36,7 @@ const ANSWER_INDENT: u16 = 3;
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Help,
     name: "Help",
-    modes: modes![Mode::Of(Pane::Help), Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Help), Mode::Everywhere],
     title: |view, width| {
         let (_, after_cursor) = view.ui.help.split_search(&view.ui.opened.typed);
         let caption = match (visible_search(view, width), after_cursor) {

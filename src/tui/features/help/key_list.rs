@@ -65,9 +65,9 @@ pub(super) fn legend_rows(search: &str) -> Vec<HelpRow> {
     for (sign, about, _) in SIGNS {
         if has_words(&format!("{sign} {about}"), search) {
             let line = HelpLine::Key {
-                keys: sign.to_owned(),
+                keys: (*sign).to_owned(),
                 label: String::new(),
-                about: about.to_owned(),
+                about: (*about).to_owned(),
                 active: true,
             };
             rows.push(HelpRow {
@@ -87,7 +87,7 @@ fn key_row(binding: &KeyBinding, sentence: &str, beneath: &View<'_>) -> HelpRow 
             "" => sentence.to_owned(),
             verb => format!("{sentence} (:{verb})"),
         },
-        active: binding.key_modes.contains(&Mode::Of(Pane::Help)) || binding.is_available(beneath),
+        active: binding.modes.contains(&Mode::Of(Pane::Help)) || binding.is_available(beneath),
     };
     HelpRow { line, run: resolve_first_key(binding, beneath) }
 }
@@ -172,5 +172,5 @@ fn pane_keys(view: &View<'_>) -> impl Iterator<Item = &'static KeyBinding> {
 }
 
 fn is_pane_key(binding: &KeyBinding) -> bool {
-    [Mode::Panes, Mode::Play].iter().any(|mode| binding.key_modes.contains(mode))
+    [Mode::Panes, Mode::Play].iter().any(|mode| binding.modes.contains(mode))
 }

@@ -12,7 +12,7 @@ pub(crate) const OPEN: KeyBinding = row(
 .id(BindingId::Help)
 .help("show the help: type a question there, or a word")
 .keeps_walk()
-.within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
 .footer(10);
 
 pub(crate) const CLOSE: KeyBinding = row(
@@ -23,7 +23,7 @@ pub(crate) const CLOSE: KeyBinding = row(
 .spelled_in_help("? F1")
 .help("close the help if it is open; in a search, ? types a question mark")
 .leaves()
-.within(modes![Mode::Of(Pane::Help)]);
+.within(&[Mode::Of(Pane::Help)]);
 
 pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = help_row(
     &[char_key('*', super::toggle_all_keys)],
@@ -54,5 +54,5 @@ pub(crate) const RUN_SELECTED: KeyBinding =
         .footer(1);
 
 const fn help_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
-    row(KeyGroup::Help, keys, label).within(modes![Mode::Of(Pane::Help)])
+    row(KeyGroup::Help, keys, label).within(&[Mode::Of(Pane::Help)])
 }

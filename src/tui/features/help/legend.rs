@@ -7,7 +7,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number, and `→` for any arrow.
 #[rustfmt::skip]
-pub(super) const SIGNS: [(&str, &str, &[&str]); 42] = [
+pub const SIGNS: &[(&str, &str, &[&str])] = &[
     ("★ ☆", "a leader; one that is stale, in a minority, or hears no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
@@ -51,18 +51,6 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 42] = [
     ("(qx)", "after a shortened key or value: a checksum", &["…(", "..("]),
     ("grey", "an outdated value, a command on a server that is down, a stopped timer", &[]),
 ];
-
-/// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear
-/// only in the help.
-pub const LEGEND: [(&str, &str); 26] = {
-    let mut legend = [("", ""); 26];
-    let mut row = 0;
-    while row < legend.len() {
-        legend[row] = (SIGNS[row].0, SIGNS[row].1);
-        row += 1;
-    }
-    legend
-};
 
 /// The signs that occur in the text of a frame, which must be drawn in Unicode and without colours.
 pub(super) fn signs_in(frame: &str) -> Vec<&'static str> {

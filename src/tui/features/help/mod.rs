@@ -1,10 +1,10 @@
 //! The help: typing a search, and running a line. [`search`] finds the lines, and [`key_list`] lists the keys.
 
 pub(crate) mod draw;
-pub(crate) mod key_list;
+pub mod key_list;
 pub(crate) mod keys;
-pub(crate) mod legend;
-pub(crate) mod search;
+pub mod legend;
+pub mod search;
 
 use crate::sim::play::verbs::Verb;
 use crate::tui::features::menu::draw::MenuAction;
@@ -38,7 +38,7 @@ pub(crate) const LAYER: Layer = Layer {
 };
 
 pub(crate) fn open(app: &mut App) {
-    if app.ui.opened_pane() != Some(Pane::Help) {
+    if app.ui.opened.pane != Some(Pane::Help) {
         let signs = legend::signs_in(&app.screen_as_plain_text());
         app.ui.help.remember_signs(signs);
     }
@@ -98,7 +98,7 @@ pub(crate) fn open_on(app: &mut App, search: &str) {
 
 /// Types a key into the search if the help is open. Returns whether the key was handled.
 pub(crate) fn edit_search(app: &mut App, key: Key) -> Result<bool, KeyRefusal> {
-    if app.ui.opened_pane() != Some(Pane::Help) {
+    if app.ui.opened.pane != Some(Pane::Help) {
         return Ok(false);
     }
     let is_handled = app.ui.help.edit_search(key, &mut app.ui.opened.typed)?;
@@ -203,7 +203,7 @@ fn action_for_verb(app: &App, verb: &Verb) -> MenuAction {
 pub(crate) fn normalize_key(app: &App, key: Key) -> Key {
     let ascii_key = script::to_ascii_key(key);
     let is_text = ascii_key != key
-        && app.ui.opened_pane() == Some(Pane::Help)
+        && app.ui.opened.pane == Some(Pane::Help)
         && keymap::meaning(ascii_key, &app.view()).is_none();
     if is_text { key } else { ascii_key }
 }

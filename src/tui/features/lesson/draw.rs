@@ -362,7 +362,7 @@ fn remedy_text(view: &View<'_>, remedy: Remedy) -> String {
 }
 
 /// A play's summary, preceded by its title if that differs from its name. Empty if there is no summary.
-pub fn introduction(open_play: &OpenPlay) -> String {
+pub(crate) fn introduction(open_play: &OpenPlay) -> String {
     let Some(summary) = &open_play.play.about else { return String::new() };
     match &open_play.play.title {
         Some(title) if *title != open_play.name => format!("{title}\n\n{summary}"),

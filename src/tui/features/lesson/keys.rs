@@ -30,20 +30,20 @@ pub(crate) const ANSWER: KeyBinding = row(KeyGroup::Lesson, ANSWERS, Always("ans
     .id(BindingId::AnswerQuestion)
     .help("at a question: choose this answer")
     .answers()
-    .within(modes![Mode::Question])
+    .within(&[Mode::Question])
     .footer(1);
 
 pub(crate) const ANSWER_LATER: KeyBinding = row(KeyGroup::Lesson, ANSWERS, Always("not now"))
     .spelled("A-D")
     .help("between two questions: these keys wait for the next one")
-    .within(modes![Mode::Answered])
+    .within(&[Mode::Answered])
     .refusal(|view| Some(no_question_open(view)));
 
 pub(crate) const SKIP_QUESTION: KeyBinding = row(KeyGroup::Lesson, NEXT, Always("skip"))
     .spelled_in_help("n PgDn")
     .help("at a question: skip it")
     .advances_play()
-    .within(modes![Mode::Question])
+    .within(&[Mode::Question])
     .footer(1);
 
 pub(crate) const SELECT_ANSWER: KeyBinding = row(
@@ -58,7 +58,7 @@ pub(crate) const SELECT_ANSWER: KeyBinding = row(
 )
 .spelled("arrows")
 .help("at a question: select an answer")
-.within(modes![Mode::Question])
+.within(&[Mode::Question])
 .footer(1);
 
 pub(crate) const CONFIRM_ANSWER: KeyBinding = row(
@@ -68,7 +68,7 @@ pub(crate) const CONFIRM_ANSWER: KeyBinding = row(
 )
 .help("at a question: give the selected answer")
 .answers()
-.within(modes![Mode::Question])
+.within(&[Mode::Question])
 .refusal(|view| {
     refuse_if(
         view.ui.choice_cursor.selected().is_none(),
@@ -81,12 +81,12 @@ pub(crate) const CONFIRM_OR_SKIP: KeyBinding =
     row(KeyGroup::Lesson, &[char_key(' ', fallible!(questions::answer_or_skip))], Always("next"))
         .help("at a question: give the selected answer, or else skip")
         .advances_play()
-        .within(modes![Mode::Question]);
+        .within(&[Mode::Question]);
 
 pub(crate) const HINT: KeyBinding =
     row(KeyGroup::Lesson, &[char_key('?', tasks::show_next_hint)], Always("hint"))
         .help("at a task: show the next hint, and after the last one this help")
-        .within(modes![Mode::Task])
+        .within(&[Mode::Task])
         .footer(1);
 
 pub(crate) const SHOW_SOLUTION: KeyBinding =
@@ -94,7 +94,7 @@ pub(crate) const SHOW_SOLUTION: KeyBinding =
         .spelled_in_help("n PgDn")
         .help("at a task: show how it is done, and go on")
         .advances_play()
-        .within(modes![Mode::Task])
+        .within(&[Mode::Task])
         .refusal(|view| {
             let attempt = view.simulation.attempt();
             refuse_if(
@@ -108,7 +108,7 @@ pub(crate) const RESTART_TASK: KeyBinding =
     row(KeyGroup::Lesson, &[char_key('R', App::start_over)], Always("again"))
         .id(BindingId::RestartTask)
         .help("at a task: begin it again")
-        .within(modes![Mode::Task])
+        .within(&[Mode::Task])
         .footer(12);
 
 pub(crate) const CLAIM_IMPOSSIBLE: KeyBinding = row(
@@ -117,7 +117,7 @@ pub(crate) const CLAIM_IMPOSSIBLE: KeyBinding = row(
     Always("impossible"),
 )
 .help("at a task: claim that it cannot be done")
-.within(modes![Mode::Task])
+.within(&[Mode::Task])
 .footer(12);
 
 pub(crate) const NEXT_PAGE: KeyBinding = row(KeyGroup::Play, NEXT, Always("next"))
@@ -125,7 +125,7 @@ pub(crate) const NEXT_PAGE: KeyBinding = row(KeyGroup::Play, NEXT, Always("next"
     .id(BindingId::NextPage)
     .help("go on to the next page (also Right), or return from an experiment")
     .advances_play()
-    .within(modes![Mode::Play, Mode::Of(Pane::Be)])
+    .within(&[Mode::Play, Mode::Of(Pane::Be)])
     .footer(1);
 
 pub(crate) const PREVIOUS_PAGE: KeyBinding = row(
@@ -136,21 +136,21 @@ pub(crate) const PREVIOUS_PAGE: KeyBinding = row(
 .spelled_in_help("N PgUp")
 .id(BindingId::PreviousPage)
 .help("go back to the page before (also Left), with the cluster as it was")
-.within(modes![Mode::Play])
+.within(&[Mode::Play])
 .footer(1);
 
 pub(crate) const NEXT_PAGE_BY_ENTER: KeyBinding =
     row(KeyGroup::Play, &[named_key(Enter, NEXT_TEXT)], Always("next"))
         .help("on a page: go on to the next one")
         .advances_play()
-        .within(modes![Mode::Text, Mode::Of(Pane::Be)])
+        .within(&[Mode::Text, Mode::Of(Pane::Be)])
         .footer(25);
 
 pub(crate) const NEXT_PAGE_BY_SPACE: KeyBinding =
     row(KeyGroup::Play, &[char_key(' ', NEXT_TEXT)], Always("next"))
         .help("on a page: go on; in a task or a saved run, it runs the clock")
         .advances_play()
-        .within(modes![Mode::Play, Mode::Of(Pane::Be)]);
+        .within(&[Mode::Play, Mode::Of(Pane::Be)]);
 
 pub(crate) const NEXT_STATEMENT: KeyBinding = row(
     KeyGroup::Play,
@@ -169,7 +169,7 @@ pub(crate) const fn withheld_at_question(keys: &'static [(Key, KeyHandler)]) -> 
     row(KeyGroup::Lesson, keys, Always("not now"))
         .spelled("w Enter K")
         .help("at a question: these keys wait, because they would show the answer")
-        .within(modes![Mode::Unanswered])
+        .within(&[Mode::Unanswered])
         .refusal(|_| Some("answer first: press its letter; n skips the question"))
 }
 
@@ -229,7 +229,7 @@ pub(crate) fn page_key(app: &App, key: Key) -> Option<Key> {
         return None;
     }
     let (ui, view) = (&app.ui, app.view());
-    if !view.key_modes().contains(&Mode::Play) || ui.opened_pane().is_some() || ui.zoom {
+    if !view.key_modes().contains(&Mode::Play) || ui.opened.pane.is_some() || ui.zoom {
         return None;
     }
     let turns_page = if shows_choices(&view) {

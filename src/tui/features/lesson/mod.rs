@@ -26,7 +26,7 @@ use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, prose};
 use solution::solution_steps;
 
 /// The message at the end of a play.
-pub const AT_END: &str = "this is the end of the play: R goes back, L lists more";
+pub(crate) const AT_END: &str = "this is the end of the play: R goes back, L lists more";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
@@ -348,7 +348,7 @@ pub(crate) fn record_progress(app: &mut App) {
     let guess_at = |question| app.simulation.quiz().guess_at(question);
     let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
     progress.renumber_guesses(lesson, &open.play);
-    let role_play_score = app.ui.played.as_ref().map(|played| played.role_play().score());
+    let role_play_score = app.ui.played.as_ref().map(|played| played.role_play.score());
     progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
     app.ui.preferences.course.progress.note(lesson.name, progress.clone());
     app.unsaved_progress = Some((lesson.name, progress));

@@ -5,7 +5,7 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::course::shipped::{challenge_number, lesson_number};
 use crate::session::{ShippedPlay, Texts};
-use crate::tui::state::{Mode, Pane, Ui, modes};
+use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::view_model::play_titles::{self, GROUPS, ListedPlay, title_of};
 use crate::tui::view_model::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
@@ -13,7 +13,7 @@ use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Lessons,
     name: "Lessons and plays",
-    modes: modes![Mode::Of(Pane::Lessons), Mode::List, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Lessons), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
     texts: Some(|view| searchable_texts(view.ui)),
@@ -151,7 +151,7 @@ fn progress_text(view: &View<'_>, listed: &ListedPlay) -> String {
 }
 
 /// The selection in the lesson list.
-pub enum LessonSelection {
+pub(crate) enum LessonSelection {
     /// A new cluster of the user's own, without a play.
     Own,
     /// A play, which opens where it was left.
@@ -166,7 +166,7 @@ pub(super) fn is_on_practice(ui: &Ui) -> bool {
 }
 
 /// The selection in the lesson list. `None` on a heading, and on the entry for a practice problem.
-pub fn chosen(ui: &Ui) -> Option<LessonSelection> {
+pub(crate) fn chosen(ui: &Ui) -> Option<LessonSelection> {
     match lines(ui).get(ui.pane_scroll(Pane::Lessons).cursor)? {
         ListLine::NewCluster => Some(LessonSelection::Own),
         ListLine::Heading(_) | ListLine::Practice => None,
@@ -179,7 +179,7 @@ pub fn chosen(ui: &Ui) -> Option<LessonSelection> {
 
 /// Returns the initial cursor line of the list: the first unfinished play or review question at or after `open_play`,
 /// wrapping around. If all are finished, returns the line of `open_play`, or 0.
-pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
+pub(crate) fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
     let start = find_line(ui, |listed| Some(listed.play) == open_play).unwrap_or(0);
     let lines = lines(ui);
     let is_unfinished = |line: &usize| match &lines[*line] {
@@ -193,7 +193,7 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
 }
 
 /// The line of the lesson with this number. Leading zeros are not accepted.
-pub fn numbered(number: &str, ui: &Ui) -> Option<usize> {
+pub(crate) fn numbered(number: &str, ui: &Ui) -> Option<usize> {
     find_line(ui, |listed| {
         lesson_number(listed.play.name).is_some_and(|it| it.to_string() == number)
     })
@@ -206,7 +206,7 @@ pub(super) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {
 
 /// Finds a play's line by its title, ignoring case and the lesson number. Without an exact match, tries `title` as the
 /// name of a figure, such as `fig. 4`, and then as part of a title.
-pub fn line_called(title: &str, ui: &Ui) -> Option<usize> {
+pub(crate) fn line_called(title: &str, ui: &Ui) -> Option<usize> {
     let search = title.trim().to_lowercase();
     if let Some(line) = find_line(ui, |listed| normalized_title(listed) == search) {
         return Some(line);

@@ -34,5 +34,5 @@ pub(crate) const GO_TO_FIGURES: KeyBinding =
         .footer(2);
 
 const fn list_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
-    row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Lessons)])
+    row(KeyGroup::Lists, keys, label).within(&[Mode::Of(Pane::Lessons)])
 }

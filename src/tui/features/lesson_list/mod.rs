@@ -127,7 +127,7 @@ pub(crate) fn resume_play(app: &mut App, play: &'static ShippedPlay) {
     if let Some(played) = &mut app.ui.played
         && let Some(score) = role_play_score
     {
-        played.role_play_mut().restore_score(app.simulation.history().here(), score);
+        played.role_play.restore_score(app.simulation.history().here(), score);
     }
     app.ui.say(format!("resumed at {texts_read} of {text_count}; N and R go back"));
 }

@@ -14,7 +14,7 @@ use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::play::Instruction;
 use crate::sim::play::print::{action_text, statement_text, value_text};
 use crate::sim::play::verbs::{verb_named, verb_of};
-use crate::tui::state::{Mode, Pane, SERVERS_MAX, modes};
+use crate::tui::state::{Mode, Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::view_model::sheet::{ListLayout, Sheet, SheetRow};
@@ -25,7 +25,7 @@ use std::cmp::Reverse;
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Actions,
     name: "Actions",
-    modes: modes![Mode::Of(Pane::Actions), Mode::List, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Actions), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     ..PANE_DEFAULTS
 };

@@ -12,11 +12,11 @@ pub(crate) const OPEN: KeyBinding =
 pub(crate) const RUN_SELECTED: KeyBinding =
     row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::run_selected))], Always("do it"))
         .help("on an action: do it")
-        .within(modes![Mode::Of(Pane::Actions)])
+        .within(&[Mode::Of(Pane::Actions)])
         .footer(1);
 
 pub(crate) const CLOSE: KeyBinding =
     row(KeyGroup::Lists, &[char_key('A', App::close_or_cancel)], Always("close"))
         .help("close the list of actions")
         .leaves()
-        .within(modes![Mode::Of(Pane::Actions)]);
+        .within(&[Mode::Of(Pane::Actions)]);

@@ -8,7 +8,7 @@ use crate::tui::parsers::file_name::{
 };
 use crate::tui::parsers::path;
 use crate::tui::state::App;
-use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
+use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::view_model::window_verbs;
 
 /// The separator before the tick in a file name.
@@ -21,10 +21,10 @@ pub(crate) fn update_completions(app: &mut App) {
     }
     app.completions_are_stale = false;
     let Some(prompt) = &app.ui.prompt else { return };
-    let candidates = match prompt.line_kind() {
-        LineKind::Command => statement_candidates(app, prompt),
-        LineKind::GoTo => mark_candidates(app, prompt),
-        LineKind::Save => file_candidates(app, prompt),
+    let candidates = match prompt.kind() {
+        PromptKind::Command => statement_candidates(app, prompt),
+        PromptKind::GoTo => mark_candidates(app, prompt),
+        PromptKind::Save => file_candidates(app, prompt),
         _ => Vec::new(),
     };
     if let Some(prompt) = &mut app.ui.prompt {
@@ -42,11 +42,11 @@ pub(crate) fn complete(app: &mut App) {
     }
     prompt.fail("there is no completion for this word");
     let typed_len = prompt.text().len();
-    if prompt.line_kind() != LineKind::Command || prompt.text().contains([' ', ';']) {
+    if prompt.kind() != PromptKind::Command || prompt.text().contains([' ', ';']) {
         return;
     }
     // The word is unknown, so offer all verbs instead.
-    let verbs = statement_candidates(app, &Prompt::new(LineKind::Command, ""));
+    let verbs = statement_candidates(app, &Prompt::open(PromptKind::Command, ""));
     let verbs =
         verbs.into_iter().map(|verb| Candidate { replaces: 0..typed_len, ..verb }).collect();
     if let Some(prompt) = &mut app.ui.prompt {

@@ -4,14 +4,14 @@
 use crate::raft::text::visible;
 use crate::sim::play::verbs::verb_named;
 use crate::tui::state::layout::{Layout, below_heading};
-use crate::tui::state::prompt::{LineKind, Prompt};
+use crate::tui::state::prompt::{Prompt, PromptKind};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
-use crate::tui::view_model::window_verbs::all_window_verbs;
+use crate::tui::view_model::window_verbs::WINDOW_VERBS;
 use crate::tui::view_model::words::tail;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -74,10 +74,10 @@ fn message_lines(prompt: &Prompt, theme: &Theme, width: u16) -> Vec<(String, Sty
 
 /// The key hints from left to right, or none if they do not fit into the columns after the text.
 fn key_hints(prompt: &Prompt, free_width: u16) -> Vec<KeyHint> {
-    let can_complete = !prompt.candidates().is_empty() && prompt.line_kind() != LineKind::Save;
+    let can_complete = !prompt.candidates().is_empty() && prompt.kind() != PromptKind::Save;
     let (key, text) = if can_complete {
         (KeyCode::Tab, "Tab accepts it")
-    } else if matches!(prompt.line_kind(), LineKind::Save | LineKind::Student) {
+    } else if matches!(prompt.kind(), PromptKind::Save | PromptKind::Student) {
         (KeyCode::Enter, "Enter saves it")
     } else {
         (KeyCode::Enter, "Enter runs it")
@@ -121,7 +121,7 @@ fn draw_text(view: &View<'_>, prompt: &Prompt, pen: &mut Pen<'_>) -> u16 {
     let (before_cursor, rest) = prompt.text().split_at(prompt.cursor());
     let (under_cursor, after_cursor) =
         rest.split_at(rest.graphemes(true).next().map_or(0, str::len));
-    pen.text(&prompt.line_kind().label_for(view.cluster.node_count() as u64), theme.loud().bold());
+    pen.text(&prompt.kind().label(view.cluster.node_count() as u64), theme.loud().bold());
     let cursor_width = columns(under_cursor).max(1);
     let width = pen.room().saturating_sub(cursor_width);
     pen.text(tail(before_cursor, width), theme.loud());
@@ -140,7 +140,7 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
     let completions = prompt.candidates();
     let selected = prompt.highlighted();
     let counter = format!("{} of {}", selected + 1, completions.len());
-    let name = if prompt.line_kind() == LineKind::Save { "Files" } else { "Commands" };
+    let name = if prompt.kind() == PromptKind::Save { "Files" } else { "Commands" };
     let is_focused = true;
     Heading::counting(theme, counter).draw(name, is_focused, theme, area, buffer);
 
@@ -174,7 +174,7 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
 fn ghost_text(prompt: &Prompt) -> String {
     let text = prompt.text();
     let verb = text.trim_end();
-    if prompt.line_kind() != LineKind::Command || prompt.cursor() < text.len() || verb.is_empty() {
+    if prompt.kind() != PromptKind::Command || prompt.cursor() < text.len() || verb.is_empty() {
         return String::new();
     }
     let arguments = argument_usage(verb).unwrap_or_default().trim_start();
@@ -192,6 +192,6 @@ fn argument_usage(name: &str) -> Option<&'static str> {
     {
         return Some(arguments);
     }
-    let (_, arguments, _) = all_window_verbs().find(|(verb, ..)| *verb == name)?;
+    let (_, arguments, _) = WINDOW_VERBS.iter().find(|(verb, ..)| *verb == name)?;
     Some(arguments)
 }

@@ -10,13 +10,13 @@ const OLDER: bool = false;
 
 pub(crate) const COMMAND: KeyBinding = row(
     KeyGroup::Clients,
-    &[char_key(':', |app| super::open_line(app, PromptKind::Verb, ""))],
+    &[char_key(':', |app| _ = super::open(app, PromptKind::Command, ""))],
     Always("command"),
 )
 .id(BindingId::CommandPrompt)
 .help("type any statement, with completion and history")
 .keeps_walk()
-.within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be), Mode::Of(Pane::Help)])
+.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be), Mode::Of(Pane::Help)])
 .footer(11);
 
 pub(crate) const WRITE: KeyBinding =
@@ -37,7 +37,7 @@ pub(crate) const SPLIT: KeyBinding =
 
 pub(crate) const MARK: KeyBinding = row(
     KeyGroup::Time,
-    &[char_key('m', |app| super::open_line(app, PromptKind::Mark, ""))],
+    &[char_key('m', |app| _ = super::open(app, PromptKind::Mark, ""))],
     Always("mark"),
 )
 .help("mark this moment, so that Y returns to it; a name is optional")
@@ -46,7 +46,7 @@ pub(crate) const MARK: KeyBinding = row(
 
 pub(crate) const GO_TO: KeyBinding = row(
     KeyGroup::Time,
-    &[char_key('\'', |app| super::open_line(app, PromptKind::GoTo, ""))],
+    &[char_key('\'', |app| _ = super::open(app, PromptKind::GoTo, ""))],
     Always("go to"),
 )
 .help("go to a moment by its name, or to a tick by its number")
@@ -55,7 +55,7 @@ pub(crate) const GO_TO: KeyBinding = row(
 
 pub(crate) const FILTER: KeyBinding = row(
     KeyGroup::Moving,
-    &[char_key('f', |app| super::open_line(app, PromptKind::Verb, "filter "))],
+    &[char_key('f', |app| _ = super::open(app, PromptKind::Command, "filter "))],
     Always("filter"),
 )
 .help("show only events of a server, of a kind, or with a text")
@@ -64,7 +64,7 @@ pub(crate) const FILTER: KeyBinding = row(
 
 pub(crate) const SEARCH: KeyBinding = row(
     KeyGroup::Moving,
-    &[char_key('/', |app| super::open_line(app, PromptKind::Search, ""))],
+    &[char_key('/', |app| _ = super::open(app, PromptKind::Search, ""))],
     Always("search"),
 )
 .help("search in the pane, or in a list")
@@ -81,14 +81,14 @@ pub(crate) const SAVE: KeyBinding =
 pub(crate) const RUN_LINE: KeyBinding =
     row(KeyGroup::Typing, &[named_key(Enter, super::run_line)], Always("run"))
         .help("run the line")
-        .within(modes![Mode::Prompt])
+        .within(&[Mode::Prompt])
         .footer(1);
 
 pub(crate) const COMPLETE: KeyBinding =
     row(KeyGroup::Typing, &[named_key(Tab, completion::complete)], Always("accept"))
         .help("complete the word; press again for the next match")
         .keeps_walk()
-        .within(modes![Mode::Prompt])
+        .within(&[Mode::Prompt])
         .footer(2);
 
 pub(crate) const BROWSE_HISTORY: KeyBinding = row(
@@ -102,5 +102,5 @@ pub(crate) const BROWSE_HISTORY: KeyBinding = row(
 .spelled("Up Down")
 .help("go through the lines that you typed before, or the formats to save in")
 .keeps_walk()
-.within(modes![Mode::Prompt])
+.within(&[Mode::Prompt])
 .footer(3);

@@ -16,8 +16,8 @@ mod wishes;
 
 use crate::tui::cluster_panes::now::offers::minority_split;
 use crate::tui::features::lesson::{hand_in, tasks};
-use crate::tui::state::prompt::{LineKind, Prompt, PromptKind};
-use crate::tui::state::{App, Mode, Pane, modes};
+use crate::tui::state::prompt::{Prompt, PromptKind};
+use crate::tui::state::{App, Mode, Pane};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 use completion::{default_file_name, update_completions};
@@ -31,7 +31,7 @@ const FIRST_SUGGESTED_VALUE: u64 = 5;
 
 pub(crate) const LAYER: Layer = Layer {
     is_open: |ui| ui.prompt.is_some(),
-    modes: Some(modes![Mode::Prompt, Mode::Everywhere]),
+    modes: Some(&[Mode::Prompt, Mode::Everywhere]),
     capture_key: |app, key| Ok(if key.types() { edit(app, key) } else { Flow::Passed }),
     unbound_key: |app, key| Ok(edit(app, key)),
     paste: |app, text| Ok(paste(app, text)),
@@ -39,19 +39,16 @@ pub(crate) const LAYER: Layer = Layer {
     caret: Some(|view, layout| Some(draw::caret(view, view.ui.prompt.as_ref()?, layout))),
     spoken_text: |view| {
         let prompt = view.ui.prompt.as_ref()?;
-        Some(format!("{}{} {}", prompt.kind().lead(), prompt.text(), prompt.error()))
+        let label = prompt.kind().label(view.cluster.node_count() as u64);
+        Some(format!("{label}{} {}", prompt.text(), prompt.error()))
     },
     ..LAYER_DEFAULTS
 };
 
 /// Opens the prompt with this initial text.
-pub(crate) fn open_line(app: &mut App, kind: PromptKind, text: &str) {
-    open(app, kind.current(), text);
-}
-
-pub(crate) fn open<'a>(app: &'a mut App, kind: LineKind, text: &str) -> &'a mut Prompt {
+pub(crate) fn open<'a>(app: &'a mut App, kind: PromptKind, text: &str) -> &'a mut Prompt {
     app.completions_are_stale = true;
-    app.ui.prompt.insert(Prompt::new(kind, text))
+    app.ui.prompt.insert(Prompt::open(kind, text))
 }
 
 /// Opens the client's prompt, unless the current task allows no request.
@@ -64,7 +61,7 @@ fn begin_request(app: &mut App) -> KeyResult {
 /// Opens the prompt for a partition, unless the current task allows none. Suggests the same split as the Now pane.
 fn begin_partition(app: &mut App) -> KeyResult {
     tasks::admit_prompt(app, &["partition"], "partition s1 | s2")?;
-    open(app, LineKind::Groups, "");
+    open(app, PromptKind::Groups, "");
     if app.layout.place(Pane::Now).is_some()
         && let Some(groups) = minority_split(&app.view())
         && let Some(prompt) = &mut app.ui.prompt
@@ -78,15 +75,15 @@ fn begin_partition(app: &mut App) -> KeyResult {
 pub(crate) fn prompt_for_write(app: &mut App) {
     // Suggest a new value each time, so that the write is visible in the stores.
     let value = app.simulation.view().last_request().0 + FIRST_SUGGESTED_VALUE;
-    open(app, LineKind::Client, "").suggest(&format!("x={value}"));
+    open(app, PromptKind::Client, "").suggest(&format!("x={value}"));
 }
 
 /// Asks for a file name or, for a hand-in, for the student's name.
 pub(crate) fn prompt_for_save(app: &mut App) {
     if hand_in::is_expected(app) {
-        open(app, LineKind::Student, &app.ui.preferences.student.clone());
+        open(app, PromptKind::Student, &app.ui.preferences.student.clone());
     } else {
-        open(app, LineKind::Save, &default_file_name(app));
+        open(app, PromptKind::Save, &default_file_name(app));
     }
 }
 
@@ -123,7 +120,7 @@ pub(crate) fn update_preview(app: &mut App) {
 pub(crate) fn browse_history(app: &mut App, newer: bool) {
     update_completions(app);
     if let Some(prompt) = &mut app.ui.prompt
-        && app.ui.preferences.history(prompt.line_kind()).is_none()
+        && app.ui.preferences.history(prompt.kind()).is_none()
     {
         let has_moved = prompt.move_in_candidates(newer);
         if !has_moved {
@@ -142,7 +139,7 @@ pub(crate) fn browse_history(app: &mut App, newer: bool) {
 /// Runs the line. On an error, the prompt stays open and shows it.
 pub(crate) fn run_line(app: &mut App) {
     let Some(prompt) = &app.ui.prompt else { return };
-    let kind = prompt.line_kind();
+    let kind = prompt.kind();
     let line = prompt.text().to_owned();
     let plan = read_line(app, kind, &line);
     let overlay_below = app.ui.top_pane().filter(|_| !matches!(plan, Ok(Plan::Help(_))));
@@ -152,8 +149,8 @@ pub(crate) fn run_line(app: &mut App) {
                 history.remember(&line);
             }
             // Close the prompt, unless running the line has replaced it with another.
-            app.ui.prompt.take_if(|prompt| prompt.line_kind() == kind && prompt.text() == line);
-            if !matches!(kind, LineKind::Search | LineKind::Save | LineKind::Student) {
+            app.ui.prompt.take_if(|prompt| prompt.kind() == kind && prompt.text() == line);
+            if !matches!(kind, PromptKind::Search | PromptKind::Save | PromptKind::Student) {
                 close_below_prompt(app, overlay_below);
             }
         }
@@ -163,7 +160,7 @@ pub(crate) fn run_line(app: &mut App) {
             }
         }
     }
-    if kind == LineKind::Search {
+    if kind == PromptKind::Search {
         app.select_what_event_mentions();
     }
 }
@@ -173,7 +170,7 @@ fn close_below_prompt(app: &mut App, overlay: Option<Pane>) {
     if overlay == Some(Pane::Help) && app.ui.top_pane() == Some(Pane::Help) {
         app.ui.close_overlay();
     }
-    if app.ui.opened_pane().is_none() {
+    if app.ui.opened.pane.is_none() {
         app.ui.alarm = None;
     }
     app.ui.text.holds_up = false;

@@ -72,7 +72,7 @@ pub(crate) fn check_plan(app: &App, plan: &Plan) -> Result<(), String> {
         Plan::Window(command) => check_command_allowed(app, command),
         Plan::StartChaos => check_chaos(app),
         Plan::Reload => file_to_reload(app).map(drop),
-        Plan::ShowLectureTime(true) if !app.ui.log_space().is_lecture => {
+        Plan::ShowLectureTime(true) if !app.ui.log_space.is_lecture => {
             Err("only a lecture in the presenter view has a plan; try `open lecture`".to_owned())
         }
         Plan::Mark(name) => check_mark_name(name),

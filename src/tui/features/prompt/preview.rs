@@ -17,29 +17,29 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::moment::Destination;
 use crate::tui::parsers::{client, first_word, groups};
 use crate::tui::state::App;
-use crate::tui::state::prompt::{LineKind, Preview, Prompt};
+use crate::tui::state::prompt::{Preview, Prompt, PromptKind};
 use crate::tui::view_model::window_verbs::WindowCommand;
 
 /// A line that repeats a statement more often than this is not parsed for the preview.
 const REPETITIONS_MAX: u64 = 200;
 
 pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
-    let kind = prompt.line_kind();
+    let kind = prompt.kind();
     let line = prompt.text().trim();
     let cluster_size = app.simulation.view().node_count() as u64;
     let mut preview = Preview::default();
-    if kind == LineKind::Client && (line.is_empty() || prompt.has_suggestion()) {
+    if kind == PromptKind::Client && (line.is_empty() || prompt.has_suggestion()) {
         preview.advice = advice_for_client(app);
     }
-    if line.is_empty() && kind != LineKind::Groups {
-        if matches!(kind, LineKind::Mark | LineKind::GoTo)
+    if line.is_empty() && kind != PromptKind::Groups {
+        if matches!(kind, PromptKind::Mark | PromptKind::GoTo)
             && let Ok(plan) = read_line(app, kind, line)
         {
             preview.effect = describe_plan(app, &plan);
         }
         return preview;
     }
-    if kind == LineKind::Command && repetitions(line) > REPETITIONS_MAX {
+    if kind == PromptKind::Command && repetitions(line) > REPETITIONS_MAX {
         "repeats these statements (too many to preview)".clone_into(&mut preview.effect);
         return preview;
     }
@@ -60,7 +60,7 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
             }
         }
         // While a word can still be completed, the list of completions is the better advice.
-        Err(_) if kind == LineKind::Command && !prompt.candidates().is_empty() => {}
+        Err(_) if kind == PromptKind::Command && !prompt.candidates().is_empty() => {}
         Err(refusal) => preview.advice = refusal,
     }
     preview

@@ -14,7 +14,7 @@ use crate::sim::play::{Instruction, parse_play};
 use crate::tui::features::lesson::hand_in;
 use crate::tui::parsers::moment::Destination;
 use crate::tui::parsers::{client, first_word, groups, moment};
-use crate::tui::state::prompt::LineKind;
+use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, SERVERS_MAX};
 use crate::tui::toolkit::input::script::ascii_equivalent;
 use crate::tui::toolkit::pace::Speed;
@@ -22,19 +22,19 @@ use crate::tui::toolkit::theme::Palette;
 use crate::tui::view_model::window_verbs::{self, WindowCommand};
 
 /// What a line means now, or why it is refused.
-pub(super) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, String> {
+pub(super) fn read_line(app: &App, kind: PromptKind, line: &str) -> Result<Plan, String> {
     let plan = match kind {
-        LineKind::Command => read_command(app, line)?,
-        LineKind::Client => read_client_command(app, line, client_target(app))
+        PromptKind::Command => read_command(app, line)?,
+        PromptKind::Client => read_client_command(app, line, client_target(app))
             .map_err(|error| suggest_key(app, line).unwrap_or(error))?,
-        LineKind::Groups => {
+        PromptKind::Groups => {
             read_groups(app, line).map_err(|error| suggest_key(app, line).unwrap_or(error))?
         }
-        LineKind::GoTo if line.trim().is_empty() => go_to_only_mark(app)?,
-        LineKind::GoTo => Plan::GoTo(moment::parse(line, app.simulation.view().now(), None)),
-        LineKind::Search => Plan::Search(line.to_owned()),
-        LineKind::Mark => Plan::Mark(line.trim().to_owned()),
-        LineKind::Save | LineKind::Student => {
+        PromptKind::GoTo if line.trim().is_empty() => go_to_only_mark(app)?,
+        PromptKind::GoTo => Plan::GoTo(moment::parse(line, app.simulation.view().now(), None)),
+        PromptKind::Search => Plan::Search(line.to_owned()),
+        PromptKind::Mark => Plan::Mark(line.trim().to_owned()),
+        PromptKind::Save | PromptKind::Student => {
             hand_in::describe_saving(app, line)?;
             return Ok(Plan::Window(WindowCommand::Save(line.to_owned())));
         }

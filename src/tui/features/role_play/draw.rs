@@ -4,7 +4,7 @@ use crate::raft::ids::NodeId;
 use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
-use crate::tui::state::{Mode, Pane, modes};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
@@ -12,7 +12,7 @@ use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Be,
     name: "You are a server",
-    modes: modes![
+    modes: &[
         Mode::Question,
         Mode::Unanswered,
         Mode::Answered,
@@ -57,7 +57,7 @@ fn sheet_with_rows(server: NodeId, rows: Vec<SheetRow>) -> Sheet {
 }
 
 fn sheet(view: &View<'_>) -> Sheet {
-    let Some(PlayedServer { being: role_play, stage, .. }) = &view.ui.played else {
+    let Some(PlayedServer { role_play, stage, .. }) = &view.ui.played else {
         return Sheet::default();
     };
     let question = match role_play.question() {

@@ -86,7 +86,7 @@ pub(crate) fn play_as_server(app: &mut App, server: Option<NodeId>) {
 /// Switches to playing this server, or none.
 fn switch_role(app: &mut App, server: Option<NodeId>) {
     let current_server = match &app.ui.played {
-        Some(played) if played.stage != RolePlayStage::Over => Some(played.role_play().server),
+        Some(played) if played.stage != RolePlayStage::Over => Some(played.role_play.server),
         _ => None,
     };
     if server == current_server {
@@ -104,7 +104,7 @@ fn switch_role(app: &mut App, server: Option<NodeId>) {
 /// Ends the role play and shows its summary, or dismisses the summary if it is showing.
 pub(crate) fn end(app: &mut App) {
     let Some(played) = &mut app.ui.played else { return };
-    let (_, answered) = played.role_play().score();
+    let (_, answered) = played.role_play.score();
     if played.stage != RolePlayStage::Over && answered > 0 {
         played.stage = RolePlayStage::Over;
         app.ui.pause_for_role_play();
@@ -122,7 +122,7 @@ pub(crate) fn open_question_if_any(app: &mut App) -> bool {
         return false;
     }
     let is_in_past = |moment| history.has_passed(moment) && !history.is_at(moment);
-    let question = played.role_play_mut().look(history.current_run(), history.here(), is_in_past);
+    let question = played.role_play.look(history.current_run(), history.here(), is_in_past);
     if question.is_none() {
         return false;
     }
@@ -141,12 +141,11 @@ pub(crate) fn open_question_if_any(app: &mut App) -> bool {
 /// Answers as the server. The answer does not affect what the real node does.
 pub(crate) fn answer(app: &mut App, choice: usize) -> KeyResult {
     let Some(played) = &mut app.ui.played else { return Ok(()) };
-    if let Some(is_right) = played.role_play_mut().choose(choice) {
+    if let Some(is_right) = played.role_play.choose(choice) {
         reveal_decision(app, if is_right { Reveal::Briefly } else { Reveal::UntilKey });
         Ok(())
     } else {
-        let choice_count =
-            played.role_play().question().map_or(0, |question| question.choices.len());
+        let choice_count = played.role_play.question().map_or(0, |question| question.choices.len());
         Err(KeyRefusal::no_such_answer(choice, choice_count))
     }
 }
@@ -155,7 +154,7 @@ pub(crate) fn answer(app: &mut App, choice: usize) -> KeyResult {
 fn reveal_decision(app: &mut App, reveal: Reveal) {
     if let Some(played) = &mut app.ui.played {
         let reason_chars =
-            played.role_play().question().map_or(0, |question| question.reason.len() as u64);
+            played.role_play.question().map_or(0, |question| question.reason.len() as u64);
         let reading_ends_at = app.now + READ_TIME_BASE + READ_TIME_PER_CHAR * reason_chars;
         // Continue automatically only if the clock was running before.
         let continues_by_itself = reveal == Reveal::Briefly && played.was_running;
@@ -200,7 +199,7 @@ pub(crate) fn continues_at(app: &App) -> Option<u64> {
 }
 
 /// Continues if the answer has been shown for long enough. Returns whether it did.
-pub(crate) fn continue_if_due(app: &mut App, now: u64) -> bool {
+pub fn continue_if_due(app: &mut App, now: u64) -> bool {
     let is_due = continues_at(app).is_some_and(|until| now >= until);
     if is_due {
         advance(app);

@@ -2,7 +2,7 @@
 
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{RULES, RuleName};
-use crate::tui::state::{Mode, Pane, Ui, modes};
+use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::words::guarded;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
@@ -10,7 +10,7 @@ use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Rules,
     name: "Rules",
-    modes: modes![Mode::Of(Pane::Rules), Mode::List, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Rules), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     texts: Some(|_| lines().map(ListLine::searchable_text).collect()),
     ..PANE_DEFAULTS
@@ -90,7 +90,7 @@ pub(super) fn selected_rule(ui: &Ui) -> Option<RuleName> {
 }
 
 /// Whether the rule under the cursor is off.
-pub fn is_off(view: &View<'_>) -> bool {
+pub(crate) fn is_off(view: &View<'_>) -> bool {
     selected_rule(view.ui).is_some_and(|rule| !view.cluster.rules().is_on(rule))
 }
 

@@ -12,7 +12,7 @@ pub(crate) const OPEN: KeyBinding =
 pub(crate) const OPEN_EXAMPLE: KeyBinding =
     row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::open_example))], Always("example"))
         .help("on a rule: open a play that shows what goes wrong without it")
-        .within(modes![Mode::Of(Pane::Rules)])
+        .within(&[Mode::Of(Pane::Rules)])
         .footer(1);
 
 pub(crate) const TOGGLE: KeyBinding = row(
@@ -22,5 +22,5 @@ pub(crate) const TOGGLE: KeyBinding = row(
 )
 .help("on a rule: switch it off, or on again")
 .verb("break RULE, mend RULE")
-.within(modes![Mode::Of(Pane::Rules)])
+.within(&[Mode::Of(Pane::Rules)])
 .footer(3);

@@ -15,7 +15,7 @@ pub(crate) const ENTER_LOGS: KeyBinding = row(
 .id(BindingId::EnterLogs)
 .help("ask \"what if\": edit the logs and state on screen, or type or paste your own logs")
 .verb("logs 1 1 2 / 1 1 / 1")
-.within(modes![Mode::Panes, Mode::Of(Pane::Lessons)])
+.within(&[Mode::Panes, Mode::Of(Pane::Lessons)])
 .refusal(hidden_in_role_play)
 .footer(26);
 
@@ -88,7 +88,7 @@ pub(crate) fn are_presented(view: &View<'_>) -> bool {
 }
 
 const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
-    row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Answers)])
+    row(KeyGroup::Lists, keys, label).within(&[Mode::Of(Pane::Answers)])
 }
 
 fn is_shown_and(view: &View<'_>, condition: fn(&AnswersPane) -> bool) -> bool {

@@ -5,7 +5,7 @@ use crate::sim::explain::logs::Subject;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::cluster_panes::logs::given;
 use crate::tui::state::layout::Layout;
-use crate::tui::state::{self, Mode, Pane, modes};
+use crate::tui::state::{self, Mode, Pane};
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::widgets::log_answers::{AnswersPane, Canvas};
@@ -16,7 +16,7 @@ use ratatui::layout::Rect;
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Answers,
     name: "Answers",
-    modes: modes![Mode::Of(Pane::Answers), Mode::Panes, Mode::Everywhere],
+    modes: &[Mode::Of(Pane::Answers), Mode::Panes, Mode::Everywhere],
     title: |view, _| {
         view.ui.shown_answers().map(|pane| pane.heading(view.theme)).unwrap_or_default()
     },

@@ -6,8 +6,8 @@ use crate::sim::explain::logs::{Analysis, RunFacts, omissions};
 use crate::sim::history::Moment;
 use crate::tui::features::prompt;
 use crate::tui::state::log_panes::FaultEdit;
-use crate::tui::state::prompt::LineKind;
-use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs, modes};
+use crate::tui::state::prompt::PromptKind;
+use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::line_editor::Edit;
 use crate::tui::view_model::keymap::{self, BindingId};
@@ -23,7 +23,7 @@ const TYPE_AHEAD_SLICES: usize = 400;
 /// The editor covers all panes, and takes every key and click.
 pub(crate) static LAYER: Layer = Layer {
     is_open: |ui| ui.log_panes.is_editing(),
-    modes: Some(modes![Mode::Editor, Mode::Everywhere]),
+    modes: Some(&[Mode::Editor, Mode::Everywhere]),
     capture_key: press,
     paste: |app, text| Ok(paste(app, text)),
     click,
@@ -106,7 +106,7 @@ fn original_state(app: &App) -> Result<Original, String> {
 
 /// Continues `:logs ` in the editor, which previews the logs and accepts several lines.
 pub(crate) fn open_if_typed(app: &mut App) {
-    if let Some(prompt) = app.ui.prompt.as_ref().filter(|it| it.line_kind() == LineKind::Command)
+    if let Some(prompt) = app.ui.prompt.as_ref().filter(|it| it.kind() == PromptKind::Command)
         && let Some((command, logs)) = prompt.text().split_at_checked(LOGS_COMMAND.len())
         && command.eq_ignore_ascii_case(LOGS_COMMAND)
     {

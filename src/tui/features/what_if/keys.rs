@@ -91,5 +91,5 @@ pub(crate) const RECALL: KeyBinding = editor_row(
 .footer(8);
 
 const fn editor_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
-    row(KeyGroup::Typing, keys, label).within(modes![Mode::Editor]).changes_nothing()
+    row(KeyGroup::Typing, keys, label).within(&[Mode::Editor]).changes_nothing()
 }

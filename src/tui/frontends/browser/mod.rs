@@ -6,7 +6,7 @@
 mod address;
 mod screen;
 mod stored_runs;
-pub(crate) mod trace;
+pub mod trace;
 
 use super::window::{Device, Window};
 use crate::session::course::progress::{ASK_AGAIN_AFTER, CourseProgress};

@@ -69,7 +69,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     if let Some(played) = &view.ui.played
         && played.is_played()
     {
-        let role_play = played.role_play();
+        let role_play = &played.role_play;
         let score = match role_play.score() {
             (_, 0) => String::new(),
             (correct, total) => format!(": {correct} of {total} right"),

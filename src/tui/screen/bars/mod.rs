@@ -3,5 +3,5 @@
 pub(crate) mod advice;
 pub(crate) mod candidates;
 pub(crate) mod footer;
-pub(crate) mod header;
+pub mod header;
 pub(crate) mod status_line;

@@ -101,7 +101,7 @@ pub enum ReadingSpace {
 
 /// The kinds of content in the reading column that need different layouts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum ReadingKind {
+pub enum ReadingKind {
     /// A play's page, alarm or role play. Only the Why pane may move when its height changes.
     Page,
     /// A list with long rows. On a small screen it takes the Network pane's place too.
@@ -111,7 +111,7 @@ pub(crate) enum ReadingKind {
 
 /// Whether the store may be a band instead of a strip beside the logs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Band {
+pub enum Band {
     Unwanted,
     Wanted,
     /// An RPC, a list of messages or an alarm covers the band, unless the column is tall enough for both.
@@ -120,50 +120,50 @@ pub(crate) enum Band {
 
 /// Inputs to the layout other than the size.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct LayoutNeeds {
-    pub(crate) servers: usize,
-    pub(crate) reading: ReadingSpace,
+pub struct LayoutNeeds {
+    pub servers: usize,
+    pub reading: ReadingSpace,
     /// The pane that fills the window.
-    pub(crate) zoom: Option<Pane>,
+    pub zoom: Option<Pane>,
     /// The Store pane replaces the Time and Why panes.
-    pub(crate) stores: bool,
+    pub stores: bool,
     /// The diagram to show: the Time or States pane. On the largest screens, a diagram also adds the third column.
-    pub(crate) diagram: Option<Pane>,
+    pub diagram: Option<Pane>,
     /// A request is pending or has just been answered, or the open play has requests.
-    pub(crate) has_request: bool,
-    pub(crate) reading_kind: ReadingKind,
-    pub(crate) band: Band,
+    pub has_request: bool,
+    pub reading_kind: ReadingKind,
+    pub band: Band,
 }
 
 /// A visible pane and its area.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct PanePlace {
-    pub(crate) pane: Pane,
+pub struct PanePlace {
+    pub pane: Pane,
     /// The whole pane, including its heading.
-    pub(crate) area: Rect,
+    pub area: Rect,
 }
 
 impl PanePlace {
-    pub(crate) fn inner(&self) -> Rect {
+    pub fn inner(&self) -> Rect {
         below_heading(self.area)
     }
 }
 
 /// The rectangles of one frame.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Layout {
+pub struct Layout {
     /// The drawn area, at most [`SIZE_MAX`].
-    pub(crate) area: Rect,
+    pub area: Rect,
     pub(crate) class: SizeClass,
-    pub(crate) header: Rect,
+    pub header: Rect,
     /// The visible panes. Empty if the class is [`SizeClass::TooSmall`].
-    pub(crate) places: Vec<PanePlace>,
+    pub places: Vec<PanePlace>,
     /// The reading area, where a text or an overlay is drawn. Includes its heading.
-    pub(crate) reading_area: Option<Rect>,
+    pub reading_area: Option<Rect>,
     /// The area for completions, including their heading. They replace the Now and Why panes.
-    pub(crate) completions: Rect,
+    pub completions: Rect,
     /// The footer: key hints, or the prompt.
-    pub(crate) footer: Rect,
+    pub footer: Rect,
     /// Whether a band replaces the store's strip. This stays true while the band is covered, so that the logs keep their
     /// width.
     pub(crate) has_band: bool,
@@ -171,7 +171,7 @@ pub(crate) struct Layout {
 
 impl Layout {
     /// Lays out a screen of any size.
-    pub(crate) fn of((width, height): (u16, u16), needs: &LayoutNeeds) -> Self {
+    pub fn of((width, height): (u16, u16), needs: &LayoutNeeds) -> Self {
         let area = Rect::new(0, 0, width.min(SIZE_MAX.0), height.min(SIZE_MAX.1));
         let class = SizeClass::of(area.width, area.height);
         if class == SizeClass::TooSmall {
@@ -191,12 +191,12 @@ impl Layout {
     }
 
     /// Where a pane is. `None` if it is not visible.
-    pub(crate) fn place(&self, pane: Pane) -> Option<&PanePlace> {
+    pub fn place(&self, pane: Pane) -> Option<&PanePlace> {
         self.places.iter().find(|placed| placed.pane == pane)
     }
 
     /// The area of a pane below its heading. Empty if the pane is not visible.
-    pub(crate) fn inner(&self, pane: Pane) -> Rect {
+    pub fn inner(&self, pane: Pane) -> Rect {
         self.place(pane).map_or(Rect::ZERO, PanePlace::inner)
     }
 

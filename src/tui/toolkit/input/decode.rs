@@ -108,7 +108,7 @@ impl Decoder {
         }
     }
 
-    /// Takes the colour of the last background report. [`Input::Background`] says only light or dark, and cannot grow.
+    /// Takes the colour of the last background report. [`Input::Background`] says only light or dark.
     pub fn take_background_color(&mut self) -> Option<[u8; 3]> {
         self.background_color.take()
     }

@@ -2,7 +2,7 @@
 //!
 //! [`decode`] produces them from a terminal's bytes, and the keymap gives them a meaning.
 
-pub(crate) mod decode;
+pub mod decode;
 pub(crate) mod script;
 pub(crate) mod sequence;
 

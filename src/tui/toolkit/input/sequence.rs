@@ -6,7 +6,7 @@ use super::{Input, Key, KeyCode};
 use crate::tui::toolkit::colors::brightness;
 
 /// Interprets `ESC O X`.
-pub fn ss3(final_byte: u8) -> Option<Input> {
+pub(crate) fn ss3(final_byte: u8) -> Option<Input> {
     let (code, modifiers) = match final_byte {
         // rxvt's arrows with Ctrl.
         b'a'..=b'd' => (key_by_final_byte(final_byte.to_ascii_uppercase())?, NO_MODIFIERS + CTRL),
@@ -21,7 +21,7 @@ pub fn ss3(final_byte: u8) -> Option<Input> {
 }
 
 /// Interprets `ESC [ [ X`: F1 to F5.
-pub fn console_function(final_byte: u8) -> Option<Input> {
+pub(crate) fn console_function(final_byte: u8) -> Option<Input> {
     let number = final_byte.checked_sub(b'A')?.checked_add(1)?;
     if number > 5 {
         return None;
@@ -30,7 +30,7 @@ pub fn console_function(final_byte: u8) -> Option<Input> {
 }
 
 /// Interprets `ESC [ PARAMETERS X`. Replies to queries give `None`.
-pub fn csi(parameters: &[u8], final_byte: u8) -> Option<Input> {
+pub(crate) fn csi(parameters: &[u8], final_byte: u8) -> Option<Input> {
     if let Some(report) = parameters.strip_prefix(b"<") {
         return mouse_report(&parse_parameters(report)?, final_byte);
     }
@@ -57,7 +57,7 @@ pub fn csi(parameters: &[u8], final_byte: u8) -> Option<Input> {
 }
 
 /// Interprets a control string. Only a report of the background colour gives an input.
-pub fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
+pub(crate) fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
     let is_light = brightness(background_color(opener, text)?) > u8::MAX / 2;
     Some(Input::Background { is_light })
 }

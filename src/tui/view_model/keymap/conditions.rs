@@ -8,7 +8,7 @@ use crate::tui::view_model::View;
 pub(crate) const NO_MESSAGE: &str = "no message is in flight";
 
 /// The refusal to show more than the played server knows.
-pub const ONLY_OWN: &str = "you see only what your server sees: Esc shows all servers again";
+pub(crate) const ONLY_OWN: &str = "you see only what your server sees: Esc shows all servers again";
 
 /// The most messages in flight that a condition examines.
 pub(crate) const FLIGHTS_SEARCHED_MAX: usize = 1000;

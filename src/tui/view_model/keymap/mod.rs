@@ -14,7 +14,7 @@ use crate::raft::ids::NodeId;
 use crate::session::given_state;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::prompt::{EDITS, Edit};
-use crate::tui::state::{App, Mode, released};
+use crate::tui::state::{App, Mode};
 use crate::tui::toolkit::input::{Key, name};
 use std::collections::BTreeMap;
 use strum::VariantArray;
@@ -56,16 +56,13 @@ pub struct KeyBinding {
     pub label: Label,
     /// The description for the help.
     pub sentence: &'static str,
-    /// The description in a web page, if it differs. Empty if the keys do nothing there.
-    pub in_browser: Option<&'static str>,
+    pub in_browser: InBrowser,
     /// The equivalent statement at the prompt, or several with commas between them. Empty if there is none.
     pub verb: &'static str,
     /// The help heading that lists the keys.
     pub group: KeyGroup,
     /// The modes in which the binding applies.
-    pub(crate) key_modes: &'static [Mode],
-    /// The same modes, converted to the public `Mode` type.
-    pub modes: &'static [released::Mode],
+    pub modes: &'static [Mode],
     /// Returns why the keys are unavailable now, or `None` if they are available.
     pub refusal: fn(&View<'_>) -> Option<&'static str>,
     /// Whether the row gets its keys now, even if a higher mode binds them too.
@@ -76,6 +73,15 @@ pub struct KeyBinding {
     /// footer would flicker. In lessons and overlays, `footer::ranking` decides instead.
     pub(crate) is_urgent: fn(&View<'_>) -> bool,
     pub kind: KeyKind,
+}
+
+/// What a row's keys do in a web page.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum InBrowser {
+    Same,
+    /// Something else, which this text describes.
+    Described(&'static str),
+    Unavailable,
 }
 
 /// A footer label.
@@ -151,9 +157,6 @@ impl KeyGroup {
 }
 
 impl KeyBinding {
-    /// The value of `in_browser` for keys that a web page lacks. That field is released, so it cannot become an enum.
-    pub(crate) const NOT_IN_BROWSER: &'static str = "";
-
     pub(crate) fn is(&self, id: BindingId) -> bool {
         self.id == Some(id)
     }
@@ -174,9 +177,9 @@ impl KeyBinding {
             return Some(self.sentence);
         }
         match self.in_browser {
-            Some(Self::NOT_IN_BROWSER) => None,
-            Some(sentence) => Some(sentence),
-            None => Some(self.sentence),
+            InBrowser::Unavailable => None,
+            InBrowser::Described(sentence) => Some(sentence),
+            InBrowser::Same => Some(self.sentence),
         }
     }
 
@@ -193,7 +196,7 @@ impl KeyBinding {
     /// Whether the help and the manual list the row. Some rows exist only to block a key's usual meaning.
     #[doc(hidden)]
     pub fn is_listed(&self) -> bool {
-        !matches!(self.key_modes, [Mode::Answered | Mode::Unanswered])
+        !matches!(self.modes, [Mode::Answered | Mode::Unanswered])
     }
 
     /// The play-language verbs for what the keys do to the cluster.
@@ -210,7 +213,7 @@ impl KeyBinding {
     }
 
     fn is_in_mode(&self, view: &View<'_>) -> bool {
-        view.key_modes().iter().any(|mode| self.key_modes.contains(mode))
+        view.key_modes().iter().any(|mode| self.modes.contains(mode))
     }
 }
 
@@ -235,9 +238,9 @@ impl Keymap {
         for row in bindings {
             for &(key, handler) in row.keys {
                 let key_meanings = meanings.entry(key).or_default();
-                for mode in key_meanings.iter().flat_map(|(earlier, _)| earlier.key_modes) {
+                for mode in key_meanings.iter().flat_map(|(earlier, _)| earlier.modes) {
                     assert!(
-                        !row.key_modes.contains(mode),
+                        !row.modes.contains(mode),
                         "{} is bound twice in {mode:?}: see the row \"{}\"",
                         name(key),
                         row.sentence
@@ -275,7 +278,7 @@ impl Keymap {
         let row = self
             .bindings
             .iter()
-            .find(|row| row.key_modes.contains(&Mode::Panes) && row.does(key).is_some())?;
+            .find(|row| row.modes.contains(&Mode::Panes) && row.does(key).is_some())?;
         row.verb.split(' ').next().filter(|verb| verb_named(verb).is_some())
     }
 
@@ -340,7 +343,7 @@ pub(crate) fn topmost_binding(key: Key, view: &View<'_>) -> Option<ResolvedKey> 
     }
     for mode in view.key_modes() {
         for &(row, handler) in meanings {
-            if row.key_modes.contains(mode) && row.description(view).is_some() {
+            if row.modes.contains(mode) && row.description(view).is_some() {
                 return Some((row, handler));
             }
         }

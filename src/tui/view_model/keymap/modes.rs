@@ -2,7 +2,7 @@
 
 use crate::session::Page;
 use crate::tui::state::played_server::RolePlayStage;
-use crate::tui::state::{Mode, Modes, Pane, StatusTopic};
+use crate::tui::state::{Mode, Pane, StatusTopic};
 use crate::tui::view_model::View;
 
 impl View<'_> {
@@ -10,7 +10,7 @@ impl View<'_> {
         self.text_field_modes().is_some()
     }
 
-    fn text_field_modes(&self) -> Option<Modes> {
+    fn text_field_modes(&self) -> Option<&'static [Mode]> {
         self.open_layers().find_map(|layer| layer.modes).filter(|_| !self.ignores_overlays)
     }
 
@@ -24,10 +24,10 @@ impl View<'_> {
     ///
     /// Text fields, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
     /// of an open question or task stay active while the user looks at something else.
-    pub(crate) fn key_modes(&self) -> &[Mode] {
+    pub fn key_modes(&self) -> &[Mode] {
         self.modes.get_or_init(|| {
             if let Some(modes) = self.text_field_modes() {
-                return modes.list.to_vec();
+                return modes.to_vec();
             }
             let page = self.simulation.page();
             let has_question = self.open_choices().is_some();
@@ -48,7 +48,7 @@ impl View<'_> {
                 Mode::Away => self.simulation.is_away_from_servers(),
                 _ => true,
             };
-            let modes = self.row(self.top_pane().unwrap_or_default()).modes.list;
+            let modes = self.row(self.top_pane().unwrap_or_default()).modes;
             let has_match = self.ui.status_topic() == Some(StatusTopic::SearchMatch);
             let search = has_match.then_some(Mode::Search);
             search.into_iter().chain(modes.iter().copied().filter(is_active)).collect()
@@ -60,7 +60,7 @@ impl View<'_> {
         if self.top_pane() == Some(Pane::Be) {
             let played =
                 self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
-            return played.role_play().question().map(|question| question.choices.len());
+            return played.role_play.question().map(|question| question.choices.len());
         }
         match self.simulation.page()? {
             Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),

@@ -7,7 +7,7 @@ use crate::raft::ids::NodeId;
 use crate::sim::play::statement::ANSWER_LETTERS;
 
 /// The message for pressing Enter on a list heading.
-pub const ON_HEADING: &str = "this is a heading: choose a line below it";
+pub(crate) const ON_HEADING: &str = "this is a heading: choose a line below it";
 
 pub(crate) type KeyResult = Result<(), KeyRefusal>;
 

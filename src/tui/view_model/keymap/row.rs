@@ -13,15 +13,15 @@
 //!
 //! A handler that returns a `KeyResult` is bound as `fallible!(handler)`, which shows its refusal.
 
-use super::{BindingId, KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
-use crate::tui::state::{Mode, Modes, modes};
+use super::{BindingId, InBrowser, KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
+use crate::tui::state::Mode;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::View;
 
 /// Everything that a file of rows needs.
 pub(crate) mod prelude {
     pub(crate) use super::{PANES_AND_LISTS, char_key, ctrl_key, digits, fallible, named_key, row};
-    pub(crate) use crate::tui::state::{App, Mode, Pane, modes};
+    pub(crate) use crate::tui::state::{App, Mode, Pane};
     pub(crate) use crate::tui::toolkit::input::Key;
     pub(crate) use crate::tui::toolkit::input::KeyCode::{self, Enter, Esc, Tab};
     pub(crate) use crate::tui::view_model::View;
@@ -30,8 +30,7 @@ pub(crate) mod prelude {
     pub(crate) use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
 }
 
-const PANES: Modes = modes![Mode::Panes];
-pub(crate) const PANES_AND_LISTS: Modes = modes![Mode::Panes, Mode::List];
+pub(crate) const PANES_AND_LISTS: &[Mode] = &[Mode::Panes, Mode::List];
 
 pub(crate) const fn char_key(c: char, handler: KeyHandler) -> (Key, KeyHandler) {
     (Key::char(c), handler)
@@ -85,11 +84,10 @@ pub(crate) const fn row(
         footer_shows_first_key_only: false,
         label,
         sentence: "",
-        in_browser: None,
+        in_browser: InBrowser::Same,
         verb: "",
         group,
-        key_modes: PANES.list,
-        modes: PANES.released,
+        modes: &[Mode::Panes],
         refusal: |_| None,
         has_priority: |_| false,
         rank: 0,
@@ -119,12 +117,12 @@ impl KeyBinding {
 
     /// Sets a different description for a web page.
     pub(crate) const fn in_browser(self, sentence: &'static str) -> Self {
-        Self { in_browser: Some(sentence), ..self }
+        Self { in_browser: InBrowser::Described(sentence), ..self }
     }
 
     /// Disables the binding in a web page.
     pub(crate) const fn not_in_browser(self) -> Self {
-        self.in_browser(Self::NOT_IN_BROWSER)
+        Self { in_browser: InBrowser::Unavailable, ..self }
     }
 
     pub(crate) const fn verb(self, verb: &'static str) -> Self {
@@ -132,8 +130,8 @@ impl KeyBinding {
     }
 
     /// Sets the modes in which the binding applies.
-    pub(crate) const fn within(self, modes: Modes) -> Self {
-        Self { key_modes: modes.list, modes: modes.released, ..self }
+    pub(crate) const fn within(self, modes: &'static [Mode]) -> Self {
+        Self { modes, ..self }
     }
 
     pub(crate) const fn refusal(self, refusal: fn(&View<'_>) -> Option<&'static str>) -> Self {

@@ -17,7 +17,7 @@ use ratatui::text::Line;
 const INDENT: u16 = 3;
 
 /// Draws a sheet with its heading.
-pub fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let inner = below_heading(area);
     let extent = sheet.extent(theme, inner);

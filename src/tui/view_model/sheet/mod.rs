@@ -20,9 +20,9 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
 use row_lines::{fact_line, fitted_lines};
 
-pub use drawing::draw;
+pub(crate) use drawing::draw;
 pub(crate) use drawing::{draw_description, draw_footer, footer_text_width};
-pub use row_lines::lines;
+pub(crate) use row_lines::lines;
 pub(crate) use row_lines::{MARGINS, all_lines};
 
 /// From this width on, a description gets three lines instead of five, because each line holds more.

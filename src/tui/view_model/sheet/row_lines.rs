@@ -26,7 +26,7 @@ const FACT_VALUE_WIDTH: u16 = 7;
 const STEP_INDENT: &str = "  ";
 
 /// The sheet's lines in an area. To make it fit, blank lines between groups may be dropped, and steps may share a line.
-pub fn lines(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<Line<'static>> {
+pub(crate) fn lines(sheet: &Sheet, theme: &Theme, area: Rect) -> Vec<Line<'static>> {
     fitted_lines(sheet, theme, area).into_iter().map(|(_, line)| line).collect()
 }
 

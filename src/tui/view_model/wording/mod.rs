@@ -2,5 +2,5 @@
 
 pub(crate) mod rpc_lines;
 pub(crate) mod shorten;
-pub(crate) mod step_words;
-pub(crate) mod words;
+pub mod step_words;
+pub mod words;

@@ -256,7 +256,7 @@ fn fuzzed_runs_have_possible_logs_and_lose_no_safe_entry() {
         let mut simulation = Simulation::new(outcome.case.setup.clone());
         judge.safe.clear();
         for (done, action) in outcome.ending.done.iter().enumerate() {
-            simulation.begin(action.clone());
+            simulation.queue_action(action.clone());
             simulation.run_until_idle();
             let view = simulation.view();
             if simulation.history().current_run().checker().faults_outside_model()

@@ -164,7 +164,7 @@ fn at_end(play: &str) -> Simulation {
     let play = parse_play(&play.replace("; ", "\n")).expect("the play can be read");
     let mut simulation = Simulation::open(OpenPlay::new("case", play));
     let mut guard = LoopGuard::new("the end of the play");
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         guard.count();
         let said = simulation.run_until_idle();
         assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");

@@ -25,9 +25,9 @@ pub fn run_play_until(name: &str, statement: &str, nth: usize) -> Simulation {
     let mut guard = LoopGuard::new("the statement");
     while left > 0 {
         guard.count();
-        let next = simulation.next_of_play().expect("the play has such a statement");
+        let next = simulation.narrator().next_statement().expect("the play has such a statement");
         left -= usize::from(statement_text(next).starts_with(statement));
-        simulation.begin_next_of_play();
+        simulation.queue_next_statement();
         let said = simulation.run_until_idle();
         assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
     }
@@ -211,7 +211,7 @@ fn every_question_has_an_answer_at_every_moment_of_every_play() {
             for question in questions() {
                 assert_complete(&simulation.why(question), shipped.name);
             }
-            if !simulation.begin_next_of_play() {
+            if !simulation.queue_next_statement() {
                 break;
             }
             simulation.run_until_idle();
@@ -244,7 +244,7 @@ fn what_if_is_one_possible_future_and_changes_nothing() {
         "tick 60",
     ]);
     let (hash, events) = (simulation.view().trace_hash(), simulation.feed().len());
-    let lines = simulation.what_if_read("heal").expect("a statement")[0].lines();
+    let lines = simulation.what_if_line("heal").expect("a statement")[0].lines();
     let text = lines.join("\n");
     assert!(text.contains("what if: heal?"), "{text}");
     assert!(text.contains("one possible future"), "{text}");
@@ -257,8 +257,8 @@ fn what_if_is_one_possible_future_and_changes_nothing() {
 #[test]
 fn what_if_reports_an_impossible_action() {
     let simulation = super::after(&["elect s1"]);
-    let answers = simulation.what_if_read("deliver m99").expect("it can be read");
+    let answers = simulation.what_if_line("deliver m99").expect("it can be read");
     let text = answers[0].lines().join("\n");
     assert!(text.contains("that is not possible"), "{text}");
-    assert!(simulation.what_if_read("heel").is_err(), "it is no statement");
+    assert!(simulation.what_if_line("heel").is_err(), "it is no statement");
 }

@@ -33,7 +33,7 @@ impl Goal for Everything {
         self.minds_order
     }
 
-    fn difference(&self, (): &()) -> u64 {
+    fn memory_hash(&self, (): &()) -> u64 {
         0
     }
 }
@@ -48,7 +48,7 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
     });
     assert_eq!((one.states(), one.depth()), (every.states(), every.depth()), "{what}");
     assert!(one.goal().states == every.goal().states, "{what}: other states");
-    [every.made(), one.made()]
+    [every.moves_made(), one.moves_made()]
 }
 
 /// An early state of a random run, with these network settings applied.
@@ -149,8 +149,8 @@ impl Goal for EveryOrder {
         self.0.is_about_members(servers)
     }
 
-    fn difference(&self, memory: &PathMemory) -> u64 {
-        self.0.difference(memory)
+    fn memory_hash(&self, memory: &PathMemory) -> u64 {
+        self.0.memory_hash(memory)
     }
 }
 
@@ -159,7 +159,7 @@ fn the_reduction_finds_the_same_path_to_a_condition() {
     fn search<G: Goal>(mut walk: BreadthFirstSearch<G>) -> (Vec<Move>, u64) {
         finish_search(&mut walk, 1000);
         assert_eq!(walk.status(), SearchStatus::Found);
-        (walk.way(), walk.made())
+        (walk.path_to_goal(), walk.moves_made())
     }
     // The last column says whether the reduction applies.
     let table = [

@@ -19,7 +19,7 @@ fn with_long_logs(entries: usize, settings: &str) -> Simulation {
     let play = parse_play(&text).expect("it is a play");
     let mut simulation = Simulation::open(OpenPlay::new("long", play));
     let mut guard = LoopGuard::new("the end of the play");
-    while simulation.begin_next_of_play() {
+    while simulation.queue_next_statement() {
         guard.count();
         let said = simulation.run_until_idle();
         assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");

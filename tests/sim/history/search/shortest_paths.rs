@@ -35,7 +35,7 @@ fn path_text(walk: &BreadthFirstSearch<ConditionGoal>) -> String {
     let mut cluster = walk.start().clone();
     let mut happened = EventBuffer::default();
     let mut texts = Vec::new();
-    for made in walk.way() {
+    for made in walk.path_to_goal() {
         let action = made.action(cluster.view());
         cluster.act(&action, &mut happened).expect("the way can be gone");
         texts.push(action_text(&action));
@@ -121,8 +121,8 @@ fn no_shorter_path_is_missed() {
     let before = found.states() - 1;
     let again = finished(walk("cluster 3", "event truncated s3", Moves::by_hand(), before));
     assert_eq!(again.status(), SearchStatus::OverBudget);
-    assert_eq!(again.depth() + 1, found.way().len());
-    assert_eq!(again.deepest(), found.way().len());
+    assert_eq!(again.depth() + 1, found.path_to_goal().len());
+    assert_eq!(again.deepest(), found.path_to_goal().len());
 }
 
 #[test]
@@ -134,19 +134,19 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
     for copies in [0, 1, 50] {
         let few = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).keeping(copies));
         assert_eq!(
-            (few.states(), few.made(), few.way()),
-            (whole.states(), whole.made(), whole.way())
+            (few.states(), few.moves_made(), few.path_to_goal()),
+            (whole.states(), whole.moves_made(), whole.path_to_goal())
         );
     }
     assert_eq!(
-        (sliced.states(), sliced.made(), sliced.way()),
-        (whole.states(), whole.made(), whole.way())
+        (sliced.states(), sliced.moves_made(), sliced.path_to_goal()),
+        (whole.states(), whole.moves_made(), whole.path_to_goal())
     );
     let alike = ConditionGoal::new(condition(wanted)).alike(3);
     assert_eq!(alike, NodeSet::first(2));
     let renamed =
         finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).with_symmetric_nodes(alike));
-    assert_eq!(renamed.way().len(), whole.way().len());
+    assert_eq!(renamed.path_to_goal().len(), whole.path_to_goal().len());
     assert!(renamed.states() < whole.states());
 }
 
@@ -154,7 +154,7 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
 fn a_search_stops_at_its_budget_and_reports_its_depth() {
     let walk = finished(walk("cluster 5", "s1 term=9", Moves::by_hand(), 500));
     assert_eq!(walk.status(), SearchStatus::OverBudget);
-    assert_eq!((walk.states(), walk.way().len()), (500, 0));
+    assert_eq!((walk.states(), walk.path_to_goal().len()), (500, 0));
     assert_eq!((walk.depth(), walk.deepest()), (2, 3));
 }
 

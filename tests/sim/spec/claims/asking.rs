@@ -13,11 +13,12 @@ use granary::explain::why::WhyQuestion;
 use granary::ids::Index;
 use granary::play::Run;
 use granary::session::Simulation;
-use granary::tui::draw::draw;
-use granary::tui::panes::{Pane, header, store};
-use granary::tui::sheets::{details, members, server};
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
+use granary::tui::cluster_panes::details::{self, server};
+use granary::tui::cluster_panes::{members, store};
+use granary::tui::screen::bars::header;
+use granary::tui::screen::draw::draw;
+use granary::tui::state::{Pane, Ui};
+use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -48,7 +49,7 @@ pub fn check_all_claims(
         Verdict::Ok(())
     };
     for question in questions(run.view()) {
-        let answer = simulation.why_by(question, simulation.facts().observed_by(&observer));
+        let answer = simulation.why_from_facts(question, simulation.facts().observed_by(&observer));
         let lines = answer.lines();
         texts::cites_rightly(&answer, &heard.lock().expect("no panic"), truth.rules)?;
         texts::is_consistent(&answer)?;
@@ -83,7 +84,7 @@ pub fn check_all_claims(
 /// The whole window, and the same without Why: its sentences speak of the past, and were checked with their events.
 /// Now, above it, has a judge of its own.
 fn frame(view: &View<'_>, (width, height): (u16, u16)) -> (String, String) {
-    let layout = view.layout((width, height));
+    let layout = view.arrange((width, height));
     let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
     draw(view, &layout, &mut buffer);
     // A line of Why ends before Store, if that is beside it.
@@ -92,7 +93,7 @@ fn frame(view: &View<'_>, (width, height): (u16, u16)) -> (String, String) {
         buffer[(row.x - 1, row.y)].set_symbol("\n");
     }
     let whole = text_of(&buffer);
-    let why_and_now = layout.place(Pane::Why).map_or(Rect::ZERO, |_| layout.offers);
+    let why_and_now = layout.place(Pane::Why).map_or(Rect::ZERO, |_| layout.completions);
     why_and_now.positions().for_each(|cell| buffer[cell].reset());
     (whole, text_of(&buffer))
 }

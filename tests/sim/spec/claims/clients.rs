@@ -15,9 +15,9 @@ use granary::node::RuleName;
 use granary::play::Run;
 use granary::session::{RequestRecord, Simulation};
 use granary::transport::{AppendOutcome, Envelope, InFlight, Message};
-use granary::tui::draw::draw;
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
+use granary::tui::screen::draw::draw;
+use granary::tui::state::Ui;
+use granary::tui::view_model::View;
 
 pub const STUCK: &str = "stuck write";
 pub const WAITS: &str = "waiting write";
@@ -68,7 +68,7 @@ pub fn check(
 fn client_line(simulation: &Simulation) -> String {
     let ui = Ui::default();
     let view = View::of(simulation, &ui);
-    let layout = view.layout((120, 24));
+    let layout = view.arrange((120, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);
     text(&frame).lines().find_map(|row| row.strip_prefix(" client  ")).unwrap_or("").to_owned()

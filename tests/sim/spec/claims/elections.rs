@@ -16,11 +16,9 @@ use granary::node::{self, Event, RuleName};
 use granary::play::Run;
 use granary::session::Simulation;
 use granary::transport::{Message, MessageKind};
-use granary::tui::draw::draw;
-use granary::tui::panes::Pane;
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
-use granary::tui::window::SERVERS_MAX;
+use granary::tui::screen::draw::draw;
+use granary::tui::state::{Pane, SERVERS_MAX, Ui};
+use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -75,7 +73,7 @@ impl Frame {
         let mut ui = Ui::default();
         ui.restore_focus("s1 newest more states logs", 0);
         let view = View::of(simulation, &ui);
-        let layout = view.layout(SIZE);
+        let layout = view.arrange(SIZE);
         let mut buffer = Buffer::empty(layout.area);
         draw(&view, &layout, &mut buffer);
         let sign = |cell: &ratatui::buffer::Cell| cell.symbol().chars().next().unwrap_or(' ');
@@ -154,7 +152,7 @@ fn deliver(from: NodeId, to: Option<NodeId>, pick: Pick) -> Action {
 }
 
 fn act(simulation: &mut Simulation, action: &Action) {
-    simulation.begin(action.clone());
+    simulation.queue_action(action.clone());
     simulation.run_until_idle();
 }
 

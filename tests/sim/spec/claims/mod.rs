@@ -226,7 +226,7 @@ fn follow(
                 break;
             }
         }
-        simulation.begin(action.clone());
+        simulation.queue_action(action.clone());
         simulation.run_until_idle();
         if is_asked(done) {
             assert_eq!(simulation.view().trace_hash(), run.view().trace_hash());

@@ -22,9 +22,9 @@ use granary::node::Event;
 use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
-use granary::tui::draw::draw;
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
+use granary::tui::screen::draw::draw;
+use granary::tui::state::Ui;
+use granary::tui::view_model::View;
 
 pub const NOW: &str = "sentence of Now";
 /// Only a run that begins with a candidate has this sentence.
@@ -797,7 +797,7 @@ pub fn check(
 ) -> Verdict {
     let ui = Ui::default();
     let view = View::of(simulation, &ui);
-    let layout = view.layout((80, 24));
+    let layout = view.arrange((80, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);
     let lines = now_lines(&frame);

@@ -187,7 +187,7 @@ fn judge_play(
             done.push(action_text(&action));
             let with_play = |why| format!("{why}, after {}", done.join("; "));
             finish(&mut run, &mut truth).map_err(with_play)?;
-            simulation.begin(action);
+            simulation.queue_action(action);
             simulation.run_until_idle();
             truth.look(&run);
             for judge in judges {

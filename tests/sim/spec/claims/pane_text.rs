@@ -1,9 +1,8 @@
 //! Panes drawn as rows of characters, and the numbers that can be read from them.
 
-use granary::tui::panes::PaneRow;
-use granary::tui::theme::{Palette, Theme};
-use granary::tui::ui::Ui;
-use granary::tui::view::View;
+use granary::tui::state::Ui;
+use granary::tui::toolkit::theme::{Palette, Theme};
+use granary::tui::view_model::{PaneRow, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::ops::RangeInclusive;

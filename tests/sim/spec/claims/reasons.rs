@@ -15,8 +15,8 @@ use granary::node::Event;
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Envelope, Message, MessageKind};
-use granary::tui::panes::why::words_of;
-use granary::tui::view::View;
+use granary::tui::view_model::View;
+use granary::tui::view_model::step_words::words_of;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -16,8 +16,8 @@ use granary::node::{Event, Rules};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Message, MessageNumber};
-use granary::tui::panes::{logs, why};
-use granary::tui::view::View;
+use granary::tui::cluster_panes::{logs, why};
+use granary::tui::view_model::View;
 
 /// The kinds that any run shows. Those of [`IN_A_REPAIR`] last only a tick or two.
 pub const KINDS: &[&str] = &[ENTRY_MARKS];
@@ -62,7 +62,7 @@ pub fn check(
     let table = drawn(&logs::PANE, &view, servers + 1);
     let caption = (logs::PANE.title)(&view, WIDTH).says.to_string();
     let lines = drawn(&why::PANE, &view, 4);
-    let shown_leader = view.bookkeeper().map(NodeView::id);
+    let shown_leader = view.shown_leader().map(NodeView::id);
     let (_, deletion) = caption.split_once('✗').unwrap_or_default();
     let mut judge = Judge { run, truth, coverage, table: &table, shown_leader, deletion };
     let verdict =
@@ -439,7 +439,7 @@ fn follow(setup: Setup, actions: &[Action], coverage: &mut Coverage) -> Verdict 
             continue;
         }
         finish(&mut run, &mut truth)?;
-        simulation.begin(action);
+        simulation.queue_action(action);
         simulation.run_until_idle();
         if is_repairing(&truth, run.view().rules()) {
             truth.look(&run);

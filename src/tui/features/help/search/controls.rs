@@ -10,7 +10,7 @@ use crate::tui::features::help::key_list::{self, HelpLine};
 use crate::tui::features::menu;
 use crate::tui::features::menu::draw::MenuAction;
 use crate::tui::view_model::keymap::{BindingId, KeyGroup};
-use crate::tui::view_model::window_verbs::all_window_verbs;
+use crate::tui::view_model::window_verbs::WINDOW_VERBS;
 use crate::tui::view_model::{View, play_titles};
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -269,7 +269,7 @@ fn statement_lines() -> Vec<HelpItem> {
         let usage = verb.usage.first().copied().unwrap_or_default();
         HelpItem::new(":", verb.word, format!("{usage}: {}", verb.sentence), HelpAction::Verb(verb))
     });
-    let window_verbs = all_window_verbs().map(|(word, argument, description)| {
+    let window_verbs = WINDOW_VERBS.iter().copied().map(|(word, argument, description)| {
         let usage = format!("{word} {argument}");
         HelpItem::new(
             ":",

@@ -23,18 +23,10 @@ pub static PAGES: &[(&str, &str)] = &topics![
     "upgrading"
 ];
 
-/// Ten of the [`PAGES`]. The array's length is part of the public API, so it cannot grow.
-pub static TOPICS: [(&str, &str); 10] = [
-    PAGES[0], PAGES[1], PAGES[4], PAGES[5], PAGES[6], PAGES[7], PAGES[8], PAGES[10], PAGES[11],
-    PAGES[12],
-];
-
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Block<'a> {
     Heading(&'a str),
     /// A paragraph or a list item. `marker` is empty, or the item's dash or number with a space.
-    #[non_exhaustive]
     Paragraph {
         marker: &'a str,
         text: String,
@@ -42,9 +34,6 @@ pub enum Block<'a> {
     /// Rows of cells, beginning with the header.
     Table(Vec<Vec<String>>),
     Code(Vec<&'a str>),
-    /// Unused; kept for API compatibility.
-    #[doc(hidden)]
-    Keys,
     /// The place of the generated table of contents, which lists the page's `##` headings.
     Contents,
     BlankLine,

@@ -12,7 +12,7 @@ mod answers;
 mod controls;
 mod index;
 mod intent;
-pub(crate) mod manual;
+pub mod manual;
 mod paper_terms;
 mod ranking;
 mod sections;

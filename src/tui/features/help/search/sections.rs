@@ -66,7 +66,7 @@ fn texts(block: &Block<'_>) -> Vec<String> {
         Block::Paragraph { marker, text } => vec![format!("{marker}{text}")],
         Block::Table(rows) => rows[1..].iter().map(|row| row_text(&rows[0], row)).collect(),
         Block::Code(lines) => lines.iter().map(|line| format!("  {line}")).collect(),
-        Block::Heading(_) | Block::Contents | Block::Keys | Block::BlankLine => Vec::new(),
+        Block::Heading(_) | Block::Contents | Block::BlankLine => Vec::new(),
     }
 }
 

@@ -149,7 +149,7 @@ fn progress(view: &View<'_>) -> Option<StatusLine> {
         Some(progress) => format!("replaying: {progress}; Esc stops here"),
         None => format!("searching: {}; Esc stops", view.simulation.current_search()?),
     };
-    Some(StatusLine { text, is_alarm: false })
+    Some(StatusLine::new(text, None))
 }
 
 fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
