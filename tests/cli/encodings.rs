@@ -128,6 +128,15 @@ fn utf_16_without_a_mark_is_refused_by_name_at_its_line() {
 }
 
 #[test]
+fn the_judge_skips_nul_bytes_in_an_ordinary_log() {
+    let trace = run(&["run", "--messages", "rules/one-vote-per-term"]).out;
+    let with_nuls = format!("\0\0\0\ndebug: value \0 read\n{trace}");
+    let folder = Folder::with(&[("file", with_nuls.as_bytes())]);
+    let ran = run(&["judge", &folder.path_string("file")]);
+    assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
+}
+
+#[test]
 fn grade_tells_a_hand_in_with_nul_bytes_from_a_picture() {
     let hand_in = format!("{EXERCISE}mark hand-in\n# café\n");
     let utf16: Vec<u8> = hand_in.encode_utf16().flat_map(u16::to_be_bytes).collect();

@@ -431,7 +431,8 @@ fn line_error(bytes: &[u8], line: TraceLine) -> Option<String> {
         {
             "this file is compressed; unpack it first"
         }
-        _ if has_byte(bytes, 0) => NUL_ERROR,
+        // An object in UTF-16 would be skipped unread. Other NUL bytes occur in ordinary logs, such as truncated ones.
+        _ if has_byte(bytes, 0) && bytes.windows(2).any(|pair| pair == b"{\0") => NUL_ERROR,
         _ => return None,
     };
     Some(why.to_owned())
