@@ -1,13 +1,13 @@
 //! Options that several commands share. Clap prints the doc comments of their fields as help.
 
 use super::values::one_of;
+use crate::raft::ids::NODES_MAX;
+use crate::raft::node::{RULES, RuleName, Rules};
+use crate::sim::cluster::Setup;
 use clap::{Args, value_parser};
-use granary::cluster::Setup;
-use granary::ids::NODES_MAX;
-use granary::node::{RULES, RuleName, Rules};
 use std::ffi::OsString;
 
-/// The default of `--memory`; it equals [`granary::history::memory::MEMORY`].
+/// The default of `--memory`; it equals [`crate::sim::history::memory::MEMORY`].
 pub const MEMORY_DEFAULT: &str = "1G";
 
 /// The starting point of a window or a search.

@@ -1,8 +1,8 @@
 //! Detects a play that fails only because Granary's Raft has been corrected since the play was written.
 
-use granary::node::Behaviour;
-use granary::play::Play;
-use granary::session::{NoObserver, Verdict, run_play};
+use crate::raft::node::Behaviour;
+use crate::session::{NoObserver, Verdict, run_play};
+use crate::sim::play::Play;
 
 /// Returns a hint that names the newest earlier [`Behaviour`] with which a failing play passes, if there is one.
 pub fn behaviour_hint(play: &Play, budget: u64) -> Option<String> {

@@ -2,9 +2,9 @@
 
 use super::output;
 use super::sources::{STDIN, display_name};
+use crate::raft::text::{NUL_ERROR, decode};
+use crate::sim::explain::logs::Logs;
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use granary::explain::logs::Logs;
-use granary::text::{NUL_ERROR, decode};
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read};

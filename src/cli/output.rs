@@ -4,7 +4,7 @@
 
 use super::exit::USAGE_ERROR;
 use super::pager;
-use granary::text::{visible, visible_json};
+use crate::raft::text::{visible, visible_json};
 use std::io::{self, BufWriter, ErrorKind, IsTerminal, StdoutLock, Write};
 
 /// Standard output: line-buffered on a terminal, block-buffered otherwise.

@@ -20,12 +20,12 @@ use super::output::{self, Output};
 use super::play_words;
 use super::sources;
 use super::wrap::HELP_COLUMNS;
+use crate::raft::text::{visible, visible_bytes};
+use crate::session::course::practice::Problem;
+use crate::sim::play::parse_error::nearest;
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
-use granary::play::parse_error::nearest;
-use granary::session::course::practice::Problem;
-use granary::text::{visible, visible_bytes};
 use std::ffi::{OsStr, OsString};
 
 /// The commands whose names opened a user's play in earlier releases, and must still do so.

@@ -2,9 +2,9 @@
 //! sees one name.
 
 use super::sources;
-use granary::play::names::is_number;
-use granary::session::course::figures;
-use granary::session::course::practice::PRACTICE;
+use crate::session::course::figures;
+use crate::session::course::practice::PRACTICE;
+use crate::sim::play::names::is_number;
 use std::ffi::OsString;
 
 /// The words that begin the name of a numbered play.

@@ -1,12 +1,12 @@
 //! Parsers for option values. Their errors say what is expected.
 
+use crate::raft::ids::{NODES_MAX, NodeId};
+use crate::sim::cluster::action::RequestTarget;
+use crate::sim::play::typed_server;
+use crate::tui::state::layout::SIZE_MAX;
+use crate::tui::toolkit::pace::{SPEEDS, Speed};
 use clap::builder::{PossibleValue, PossibleValuesParser, RangedU64ValueParser, TypedValueParser};
 use clap::{Arg, Command};
-use granary::cluster::action::RequestTarget;
-use granary::ids::{NODES_MAX, NodeId};
-use granary::play::typed_server;
-use granary::tui::state::layout::SIZE_MAX;
-use granary::tui::toolkit::pace::{SPEEDS, Speed};
 use std::ffi::OsStr;
 use std::ops::Range;
 use std::str::FromStr;

@@ -1,8 +1,8 @@
 //! Word wrapping for help pages and other prose.
 
 use super::output::Output;
-use granary::tui::toolkit::pen::columns;
-use granary::tui::toolkit::wrap::wrap_beside;
+use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::wrap::wrap_beside;
 
 /// The maximum width of help.
 pub const HELP_COLUMNS: u16 = 80;

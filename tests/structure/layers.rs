@@ -27,7 +27,7 @@ pub fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
     layers
 }
 
-/// The files of the session that add methods to `Simulation`, apart from `old_names.rs`.
+/// The files of the session that add methods to `Simulation`.
 const SIMULATION_FILES_MAX: usize = 14;
 
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
@@ -38,12 +38,8 @@ fn nothing_that_explains_counts_voters_itself() {
         "rs",
     ) {
         let text = std::fs::read_to_string(&path).expect("source is text");
-        // What is kept for programs of earlier releases is deprecated, so the compiler refuses it here.
-        let is_deprecated = |item: &&str| item.contains("#[deprecated");
-        for item in text.split("\n\n").filter(|item| !is_deprecated(item)) {
-            for call in [".majority()", "majority_of(", ".voters.len()", ".quorum()"] {
-                assert!(!item.contains(call), "{} has `{call}`", path.display());
-            }
+        for call in [".majority()", "majority_of(", ".voters.len()", ".quorum()"] {
+            assert!(!text.contains(call), "{} has `{call}`", path.display());
         }
     }
 }
@@ -84,7 +80,7 @@ fn modules_use_only_lower_layers() {
     for (path, text) in sources_below("src") {
         let mut names = path.split(['/', '.']);
         let module = names.find(|name| !["raft", "sim"].contains(name)).expect("a file has a name");
-        if !["mod", "old_names"].contains(&module) {
+        if module != "mod" {
             let dependencies = references_upwards(module, &text);
             violations.extend(dependencies.iter().map(|name| format!("{path} uses {name}")));
         }
@@ -126,10 +122,10 @@ fn an_import_names_its_part() {
     }
 }
 
-/// Whether one folder of `src` imports from another. The binary imports from the library as `granary`.
+/// Whether one folder of `src` imports from another.
 pub fn imports_from(user: &str, part: &str) -> bool {
     sources_below(&format!("src/{user}")).iter().any(|(_, text)| {
-        let code = without_comments(text).replace("granary::", "crate::");
+        let code = without_comments(text);
         names_after("crate::", &code).iter().any(|name| name == part)
     })
 }
@@ -150,8 +146,7 @@ pub fn sources_below(folder: &str) -> Vec<(String, String)> {
 }
 
 fn files_that_extend(type_name: &str, sources: &[(String, String)]) -> usize {
-    let current = sources.iter().filter(|(path, _)| !path.ends_with("old_names.rs"));
-    current.filter(|(_, text)| has_impl(type_name, text)).count()
+    sources.iter().filter(|(_, text)| has_impl(type_name, text)).count()
 }
 
 /// Whether a text gives a type methods of its own, rather than those of a trait.
@@ -216,7 +211,7 @@ fn references_upwards(module: &str, text: &str) -> Vec<String> {
     let mut names = names_after("crate::", &code);
     names.retain(|name| {
         name != module
-            && !["raft", "sim", "old_names"].contains(&name.as_str())
+            && !["raft", "sim"].contains(&name.as_str())
             && layers_above(name) <= layers_above(module)
     });
     names

@@ -4,7 +4,6 @@ pub mod hangs;
 pub mod isolation;
 pub mod layers;
 pub mod manual_pictures;
-pub mod old_names;
 pub mod texts;
 pub mod window_state_writers;
 pub mod window_structure;

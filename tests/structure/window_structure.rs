@@ -95,7 +95,6 @@ fn each_faulty_import_is_found() {
         ("features/rules/mod.rs", "crate::tui::features::branches::open(app)", "uses `branches`"),
         ("features/help/mod.rs", "use crate::tui::features;", "imports `features` as a whole"),
         ("app/keys.rs", "crate::tui::view::View::of(simulation, ui)", "uses `view`"),
-        ("app/keys.rs", "use crate::tui::old_names::view;", "uses `old_names`"),
         ("state/mod.rs", "use super::app;", "leaves its folder by `super`"),
         ("state/ui.rs", "use super::super::app;", "leaves its folder by `super`"),
         ("cluster_panes/logs/mod.rs", "use super::super::app;", "leaves its folder by `super`"),
@@ -237,7 +236,7 @@ fn feature_layers() -> Vec<Vec<&'static str>> {
 
 /// What is wrong with a file of the window. `path` is relative to `src/tui`.
 fn import_faults(path: &str, text: &str) -> Vec<String> {
-    if ["mod.rs", "interface.rs", "old_names.rs", "released.rs"].contains(&path) {
+    if path == "mod.rs" {
         return Vec::new();
     }
     let code = without_comments(text).replace("ratatui::", "");
@@ -271,7 +270,7 @@ fn import_faults(path: &str, text: &str) -> Vec<String> {
 fn uses_upwards(user: &str, imports: &[String], layers: &[Vec<&str>]) -> Option<Vec<String>> {
     let layers_above = |name: &str| layers.iter().position(|layer| layer.contains(&name));
     let own_layer = layers_above(user)?;
-    // An old name has no layer, and `None` is less than any.
+    // An unlisted name has no layer, and `None` is less than any.
     let upwards =
         imports.iter().filter(|name| *name != user && layers_above(name) <= Some(own_layer));
     Some(upwards.map(|name| format!("uses `{name}`")).collect())
@@ -289,7 +288,7 @@ fn app_methods_called(text: &str) -> BTreeSet<String> {
     methods
 }
 
-/// The functions of the session whose signatures return a `StatementOutcome`, including their old names.
+/// The functions of the session whose signatures return a `StatementOutcome`.
 fn methods_that_return_outcomes() -> BTreeSet<String> {
     let mut methods = BTreeSet::new();
     for (_, text) in sources_below("src/session") {

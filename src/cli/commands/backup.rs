@@ -1,12 +1,12 @@
-//! The commands `backup` and `restore`. The work is done by `granary::serve::Backup`.
+//! The commands `backup` and `restore`. The work is done by `crate::serve::Backup`.
 
 use super::serve::{print_notice, report_failure, with_sighup};
 use super::serve_args::{BackupArgs, RestoreArgs};
 use crate::cli::exit::SUCCESS;
 use crate::cli::{output, status_line};
+use crate::raft::text::visible;
+use crate::serve::{AdminError, Backup, Notice};
 use anyhow::{Context, Result};
-use granary::serve::{AdminError, Backup, Notice};
-use granary::text::visible;
 use signal_hook::consts::{SIGINT, SIGTERM, SIGXFSZ};
 use signal_hook::{flag, low_level};
 use std::io::{self, IsTerminal};

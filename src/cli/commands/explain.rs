@@ -1,20 +1,18 @@
 //! The `explain` command: says whether given logs can occur, who can win and what is safe, or prints a play that
-//! demonstrates an answer. The analysis is in `granary::explain::logs`.
+//! demonstrates an answer. The analysis is in `crate::sim::explain::logs`.
 
 use crate::cli::exit::{FAILED, SUCCESS};
-use crate::cli::given_logs;
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
-use crate::cli::sources;
-use crate::cli::values;
 use crate::cli::wrap::{padded, paragraph, width_of};
-use anyhow::{Context, Result, anyhow};
-use clap::{Args, ValueHint};
-use granary::explain::logs::{
+use crate::cli::{given_logs, sources, values};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::text::visible;
+use crate::sim::explain::logs::{
     Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict,
 };
-use granary::ids::{Index, NodeId, Term};
-use granary::text::visible;
+use anyhow::{Context, Result, anyhow};
+use clap::{Args, ValueHint};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::ffi::OsString;

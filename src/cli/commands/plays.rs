@@ -5,16 +5,16 @@ use crate::cli::exit::SUCCESS;
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
+use crate::raft::node::RULES;
+use crate::raft::text::visible;
+use crate::session::course::grading::Exercise;
+use crate::session::course::practice;
+use crate::session::saved::saving::shell_word;
+use crate::session::{CHALLENGES, LESSONS, SHIPPED};
+use crate::sim::play::print::statement_text;
+use crate::sim::play::{Instruction, Play, Statement, parse_play};
 use anyhow::{Context, Error, Result, anyhow, bail, ensure};
 use clap::{Args, ValueHint};
-use granary::node::RULES;
-use granary::play::print::statement_text;
-use granary::play::{Instruction, Play, Statement, parse_play};
-use granary::session::course::grading::Exercise;
-use granary::session::course::practice;
-use granary::session::saved::saving::shell_word;
-use granary::session::{CHALLENGES, LESSONS, SHIPPED};
-use granary::text::visible;
 use std::ffi::{OsStr, OsString};
 
 const INDENT: &str = "    ";
@@ -82,7 +82,7 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     let name = sources::display_name(file);
     let text = sources::read_bytes(file).with_context(|| name.clone())?;
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;
-    let text = granary::play::with_lf_line_ends(str::from_utf8(&text)?);
+    let text = crate::sim::play::with_lf_line_ends(str::from_utf8(&text)?);
     check_passes(&name, &play)?;
     let mut later_tasks = Vec::new();
     if play.statements.iter().any(|statement| statement.what.is_goal()) {

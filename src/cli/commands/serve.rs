@@ -1,12 +1,12 @@
-//! The commands `serve`, `members` and `new-run`. The server process itself is `granary::serve`.
+//! The commands `serve`, `members` and `new-run`. The server process itself is `crate::serve`.
 
 use super::serve_args::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::output::{self, Output};
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::text::visible;
+use crate::serve::{Admin, AdminError, Exit, MemberList, Notice, Options, ServerProcess};
 use anyhow::{Context, Result};
-use granary::ids::{NodeId, NodeSet};
-use granary::serve::{Admin, AdminError, Exit, MemberList, Notice, Options, ServerProcess};
-use granary::text::visible;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM, SIGXFSZ};
 use signal_hook::iterator::Signals;
 use std::io::Write;

@@ -1,9 +1,9 @@
 //! Options of `serve`, `members`, `new-run`, `backup` and `restore`. Clap prints the doc comments of the fields as help.
 
 use crate::cli::values::{bytes, server};
+use crate::raft::ids::NODES_MAX;
+use crate::sim::follow::cluster_file::TICK_MS;
 use clap::{Args, Subcommand, ValueHint, value_parser};
-use granary::follow::cluster_file::TICK_MS;
-use granary::ids::NODES_MAX;
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]

@@ -7,11 +7,11 @@ use super::topics;
 use crate::cli::commands::lessons;
 use crate::cli::exit::{SUCCESS, USAGE_ERROR};
 use crate::cli::output::{self, Output};
+use crate::session::all_shipped;
 use clap::{Arg, Command, ValueHint};
 use clap_complete::engine::{ArgValueCompleter, PathCompleter, ValueCompleter};
 use clap_complete::env::{Bash, EnvCompleter, Fish, Zsh};
 use clap_complete::{CompleteEnv, CompletionCandidate, Shell};
-use granary::session::all_shipped;
 use std::ffi::{OsStr, OsString};
 
 /// The environment variable in which a shell that asks for completions gives its name.

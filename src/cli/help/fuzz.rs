@@ -1,9 +1,9 @@
-//! Help on `fuzz`: its profiles, faults, liveness goals and coverage counters, from the tables of `granary::fuzz`.
+//! Help on `fuzz`: its profiles, faults, liveness goals and coverage counters, from the tables of `crate::sim::fuzz`.
 
 use super::schema;
 use crate::cli::wrap::{definition, wrapped};
-use granary::fuzz::{FAULTS, GOALS, MARKS, PROFILES};
-use granary::storage::DISK_FLAWS;
+use crate::raft::storage::DISK_FLAWS;
+use crate::sim::fuzz::{FAULTS, GOALS, MARKS, PROFILES};
 
 const NAME_COLUMNS: usize = 26;
 

@@ -1,8 +1,8 @@
-//! The window's key bindings as plain text, from `granary::tui::keymap`.
+//! The window's key bindings as plain text, from `crate::tui::keymap`.
 
 use crate::cli::wrap::wrapped;
-use granary::tui::app::bindings::BINDINGS;
-use granary::tui::view_model::keymap::{KeyBinding, KeyGroup};
+use crate::tui::app::bindings::BINDINGS;
+use crate::tui::view_model::keymap::{KeyBinding, KeyGroup};
 use std::fmt::Write as _;
 
 const NAME_COLUMNS: usize = 16;

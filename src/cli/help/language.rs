@@ -4,19 +4,19 @@
 //! they cannot go stale.
 
 use crate::cli::wrap::wrapped;
-use granary::check::INVARIANTS;
-use granary::cluster::ClusterEvent;
-use granary::cluster::event::EVENTS;
-use granary::ids::NodeId;
-use granary::node::RULES;
-use granary::play::condition::{CONDITIONS, MESSAGE_FIELDS, MessageField};
-use granary::play::field::{FIELDS, Field, FieldRow, FieldShape};
-use granary::play::field_value::FieldValue;
-use granary::play::parse_play;
-use granary::play::settings::SETTINGS;
-use granary::play::verbs::{GROUPS, verbs};
-use granary::session::{BUDGET, Observer, RULE_PLAYS, Run, run_play};
-use granary::transport::MessageKind;
+use crate::raft::ids::NodeId;
+use crate::raft::node::RULES;
+use crate::raft::transport::MessageKind;
+use crate::session::{BUDGET, Observer, RULE_PLAYS, Run, run_play};
+use crate::sim::check::INVARIANTS;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::EVENTS;
+use crate::sim::play::condition::{CONDITIONS, MESSAGE_FIELDS, MessageField};
+use crate::sim::play::field::{FIELDS, Field, FieldRow, FieldShape};
+use crate::sim::play::field_value::FieldValue;
+use crate::sim::play::parse_play;
+use crate::sim::play::settings::SETTINGS;
+use crate::sim::play::verbs::{GROUPS, verbs};
 
 const INTRODUCTION: &str = "\
 A play is a text, one statement per line; `;` separates several on one line, and # begins a comment. It begins with its \

@@ -1,9 +1,9 @@
 //! Lays out the pages of the manual as plain text.
 
 use crate::cli::wrap::{HELP_COLUMNS, padded, width_of, wrapped};
-pub use granary::tui::features::help::search::manual::PAGES;
-use granary::tui::features::help::search::manual::{Block, blocks};
-use granary::tui::toolkit::wrap::wrap_beside;
+pub(super) use crate::tui::features::help::search::manual::PAGES;
+use crate::tui::features::help::search::manual::{Block, blocks};
+use crate::tui::toolkit::wrap::wrap_beside;
 
 const INDENT: &str = "    ";
 /// The spaces between two columns of a table.

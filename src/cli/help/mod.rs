@@ -16,10 +16,10 @@ use super::commands::lessons;
 use super::exit::SUCCESS;
 use super::output::Output;
 use super::wrap::HELP_COLUMNS;
+use crate::raft::text::visible;
+use crate::tui::frontends::printed_help::search_help;
 use anyhow::{Result, bail};
 use clap::{Arg, ArgAction, Command};
-use granary::text::visible;
-use granary::tui::frontends::printed_help::search_help;
 use std::iter;
 
 pub use front::with_grouped_help;

@@ -15,7 +15,7 @@ use serde_json::json;
 use std::fmt::Write;
 
 /// The most frames in a recording or an animated picture.
-pub const FRAMES_MAX: usize = 200;
+pub(crate) const FRAMES_MAX: usize = 200;
 /// Frame durations in tenths of a second: for a run, for a statement of a play, and for a text to read.
 const RUN_FRAME_TENTHS: u32 = 3;
 const STATEMENT_FRAME_TENTHS: u32 = 6;
@@ -50,7 +50,7 @@ fn cropped(frame: &Buffer) -> Buffer {
 
 /// Renders the open play from here to its end, one frame per statement. If that is too many, keeps only every second frame,
 /// then every fourth, and so on. If a statement fails, the last frame says why.
-pub fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
+pub(crate) fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
     // Each picture is paired with its frame number, which decides whether it is dropped when there are too many.
     let mut pictures = vec![(0, picture(app, size))];
     let mut next_number = 1;
@@ -86,7 +86,7 @@ fn is_kept(number: usize, picture: &Picture, stride: usize) -> bool {
 }
 
 /// Encodes a recording: a header with the terminal's size and colours, then one line per frame with only the changes.
-pub fn cast(pictures: &[Picture], default_colors: DefaultColors) -> String {
+pub(crate) fn cast(pictures: &[Picture], default_colors: DefaultColors) -> String {
     let area = pictures.first().map(|first| first.frame.area).unwrap_or_default();
     let (width, height) = (area.width, area.height);
     let palette = ANSI_COLORS.map(|colour| format!("#{colour:06x}")).join(":");
@@ -123,7 +123,7 @@ enum CapturePoint {
 }
 
 /// Renders the run from its start to now, one frame per tick and action, or fewer if that is too many.
-pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
+pub(crate) fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     let mut app = app.clone();
     let history = app.simulation.history();
     let here = history.here();

@@ -58,8 +58,7 @@ impl App {
     }
 
     /// Starts textbook mode, without changing the current run.
-    #[doc(hidden)]
-    pub fn enter_textbook_mode(&mut self) {
+    pub(crate) fn enter_textbook_mode(&mut self) {
         self.ui.is_textbook_mode = true;
     }
 
@@ -92,7 +91,7 @@ impl App {
     }
 
     /// Returns to the previous run, from anywhere in the current one. Repeating this goes through all open runs.
-    pub fn leave_play(&mut self) {
+    pub(crate) fn leave_play(&mut self) {
         if let Some(run) = self.left_runs.pop_if(|_| self.has_just_left_run) {
             self.return_to(run, OldRun::SetAside);
             return;
@@ -115,7 +114,7 @@ impl App {
     }
 
     /// Returns to the run that was set aside last. Returns whether there is one.
-    pub fn go_back_to_earlier_run(&mut self) -> bool {
+    pub(crate) fn go_back_to_earlier_run(&mut self) -> bool {
         let Some(index) = self.earlier_runs.len().checked_sub(1) else { return false };
         for notice in self.return_to_earlier_run(index) {
             self.ui.say_in_addition(notice);

@@ -19,8 +19,7 @@ const HOW_TO_TURN: &str = "Turn the slides with the arrow keys, a click or a swi
 impl App {
     /// Returns the slides of the open play or saved run as HTML. If none is open, or `ends_here` is set, the slides show
     /// the run up to this moment. The error is a sentence for the user.
-    #[doc(hidden)]
-    pub fn slides(&self, size: (u16, u16), ends_here: bool) -> Result<String, String> {
+    pub(crate) fn slides(&self, size: (u16, u16), ends_here: bool) -> Result<String, String> {
         let show = if ends_here {
             SlideShow::of_run(self.simulation.clone())
         } else {

@@ -37,4 +37,4 @@ pub(crate) mod milestones;
 pub(crate) mod prompt;
 pub mod role_play;
 pub(crate) mod rules;
-pub mod what_if;
+pub(crate) mod what_if;

@@ -25,7 +25,7 @@ pub enum FeedFilter {
 
 impl FeedFilter {
     /// Parses a filter: `off`, a server, an event kind, or text to search for.
-    pub fn read(text: &str) -> Self {
+    pub(crate) fn read(text: &str) -> Self {
         let text = text.trim();
         let word = text.to_ascii_lowercase();
         if matches!(word.as_str(), "" | "off" | "all") {
@@ -41,7 +41,7 @@ impl FeedFilter {
         }
     }
 
-    pub fn shows(&self, event: &ClusterEvent, simulation: &Simulation) -> bool {
+    pub(crate) fn shows(&self, event: &ClusterEvent, simulation: &Simulation) -> bool {
         match self {
             Self::Off => true,
             Self::Node(node) => event.node == Some(*node),

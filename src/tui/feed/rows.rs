@@ -24,7 +24,7 @@ use crate::sim::explain::wording::are_in_same_step;
 use std::mem::discriminant;
 
 /// The most rows that may separate similar events that are folded into one row.
-pub const FOLD_LINES_MAX: usize = 6;
+pub(crate) const FOLD_LINES_MAX: usize = 6;
 /// The fewest events that [`newest_rows`] groups.
 const RECENT_EVENTS_MIN: usize = 1000;
 
@@ -38,11 +38,11 @@ pub struct FeedRow {
     /// Feed positions of the first events of identical steps by other servers.
     pub others: Vec<usize>,
     /// Feed position of the row's newest event.
-    pub newest: usize,
+    pub(crate) newest: usize,
     /// The number of similar events folded into the row, per server or receiver.
     pub count: usize,
     /// If set, the row reports that its event violated this invariant. The event also has an ordinary row, just above.
-    pub alarm: Option<Invariant>,
+    pub(crate) alarm: Option<Invariant>,
 }
 
 /// Routine events with the same key are folded into one row.
@@ -57,7 +57,7 @@ enum FoldKey {
 
 /// The rows of a simulation's feed, oldest first. `walked` is the current event of a cause walk, in which the user steps from
 /// an event to its cause. It is included even if it would otherwise be left out.
-pub fn feed_rows(
+pub(crate) fn feed_rows(
     simulation: &Simulation,
     filter: &FeedFilter,
     walked: Option<&ClusterEvent>,
@@ -319,7 +319,12 @@ fn receiver_of_same_loss(first: &ClusterEvent, next: &ClusterEvent) -> Option<No
 }
 
 /// Returns the index of an event's row, or else of the last row before the event.
-pub fn line_of(id: EventId, rows: &[FeedRow], feed: &Feed, walked: Option<&ClusterEvent>) -> usize {
+pub(crate) fn line_of(
+    id: EventId,
+    rows: &[FeedRow],
+    feed: &Feed,
+    walked: Option<&ClusterEvent>,
+) -> usize {
     let is_before = |row: &FeedRow| row.event(feed, walked).is_some_and(|event| event.id <= id);
     let last_before = rows.iter().rposition(is_before).unwrap_or(0);
     if walked.is_some() {
@@ -481,7 +486,7 @@ fn can_share_row(event: &ClusterEvent) -> bool {
 
 /// Whether the event leaves a client without an answer. Such events share a row of their own, because they would not fit
 /// next to what the server does.
-pub fn leaves_client(event: &ClusterEvent) -> bool {
+pub(crate) fn leaves_client(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Answered { outcome: Outcome::Unknown(_), .. })
 }
 

@@ -149,7 +149,7 @@ impl<D: Device> Window<D> {
     }
 
     /// Takes in new activity of server processes. Whatever does not fit into this time slice is replayed later.
-    pub fn follow_servers(&mut self, activity: News) {
+    pub(crate) fn follow_servers(&mut self, activity: News) {
         let has_changed = self.app.queue_server_activity(activity);
         if has_changed {
             self.mark_changed();

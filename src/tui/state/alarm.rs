@@ -7,9 +7,9 @@ use crate::tui::toolkit::input::Key;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AlarmOverlay {
     /// Never empty.
-    pub broken: Vec<Violation>,
+    pub(crate) broken: Vec<Violation>,
     /// The clock was running.
-    pub was_running: bool,
+    pub(crate) was_running: bool,
     /// The alarm has cancelled the rest of a typed command.
     pub(crate) has_cancelled_command: bool,
     /// The key that has just raised the alarm.

@@ -20,7 +20,7 @@ pub struct App {
     /// The action on a message, to be reported once it is done.
     pub(crate) message_report: Option<MessageReport>,
     /// What a search found, to be reported once the run has followed that path.
-    pub found: Option<String>,
+    pub(crate) found: Option<String>,
     pub(crate) pending_logs: Option<PendingLogs>,
     /// Runs that were set aside to open another, oldest first.
     pub(crate) earlier_runs: Vec<Run>,

@@ -20,7 +20,7 @@ const KEYS_MAX: usize = 8;
 
 /// The space that a play's logs will need, reserved from its first page on.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct LogSpace {
+pub(crate) struct LogSpace {
     pub(crate) last_index: Index,
     /// The highest number of a server that takes part.
     pub(crate) server_count: usize,
@@ -30,11 +30,11 @@ pub struct LogSpace {
     /// Some event depends on a rule being off, so the stores may come to disagree about any key.
     pub(crate) breaks_rule: bool,
     /// The play is a lecture: it has chapters.
-    pub is_lecture: bool,
+    pub(crate) is_lecture: bool,
 }
 
 impl LogSpace {
-    pub fn of(play: &Play) -> Self {
+    pub(crate) fn of(play: &Play) -> Self {
         let is_lecture = !chapters(&play.statements).is_empty();
         let mut space = Self { is_lecture, ..Self::default() };
         let last_indexes = play.setup.presets.iter().map(|preset| preset.log.last_index());

@@ -11,9 +11,9 @@ pub struct PlayedServer {
     pub role_play: RolePlay,
     pub stage: RolePlayStage,
     /// When the question appeared, on the window's clock.
-    pub since: u64,
+    pub(crate) since: u64,
     /// The clock was running before the question.
-    pub was_running: bool,
+    pub(crate) was_running: bool,
 }
 
 /// The stage of a role-play question.
@@ -30,7 +30,7 @@ pub enum RolePlayStage {
 }
 
 impl PlayedServer {
-    pub fn new(server: NodeId) -> Self {
+    pub(crate) fn new(server: NodeId) -> Self {
         Self {
             role_play: RolePlay::new(server),
             stage: RolePlayStage::Free,
@@ -50,7 +50,7 @@ impl PlayedServer {
     }
 
     /// Whether the user is still playing the server. If so, only what that server knows may be shown.
-    pub fn is_played(&self) -> bool {
+    pub(crate) fn is_played(&self) -> bool {
         self.stage != RolePlayStage::Over
     }
 }

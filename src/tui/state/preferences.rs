@@ -17,7 +17,7 @@ pub struct CourseState {
     /// The last lesson was read at least a day ago, so a review is due.
     pub is_old: bool,
     /// The review questions at the top of the lesson list, with their text.
-    pub once_more: Vec<(OldQuestion, String)>,
+    pub(crate) once_more: Vec<(OldQuestion, String)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,13 +32,13 @@ pub struct Preferences {
     pub theme: Theme,
     background_color: Option<[u8; 3]>,
     /// The user has not chosen a palette, so it follows the terminal's background once that is reported.
-    pub follows_background: bool,
+    pub(crate) follows_background: bool,
     /// The window runs in a web page, where some keys and messages do not apply.
     pub in_browser: bool,
     /// The mouse is left to the terminal, for selecting text.
-    pub gives_mouse: bool,
+    pub(crate) gives_mouse: bool,
     /// The hint to enlarge the font for presenting has already been shown.
-    pub has_presented: bool,
+    pub(crate) has_presented: bool,
     /// The presenter view shows the elapsed and the planned time of a lecture.
     pub(crate) shows_lecture_time: bool,
     /// The history of the statement prompt.
@@ -50,7 +50,7 @@ pub struct Preferences {
     /// The folder that `~` stands for in a typed path.
     pub(crate) home: Option<String>,
     /// The name that was last typed for a hand-in.
-    pub student: String,
+    pub(crate) student: String,
     pub course: CourseState,
 }
 
@@ -116,13 +116,12 @@ impl Preferences {
     }
 
     /// From now on, the Answers pane opens with its answers hidden.
-    #[doc(hidden)]
-    pub fn hide_log_answers(&mut self) {
+    pub(crate) fn hide_log_answers(&mut self) {
         self.hides_log_answers = true;
     }
 
     /// Switches to the next palette, and returns its name.
-    pub fn next_theme(&mut self) -> &'static str {
+    pub(crate) fn next_theme(&mut self) -> &'static str {
         self.follows_background = false;
         let palettes = Palette::ALL.map(|(palette, _)| palette);
         let index = palettes.iter().position(|palette| *palette == self.theme.palette).unwrap_or(0);

@@ -8,7 +8,8 @@ use crate::tui::toolkit::line_editor::LineCursor;
 use std::ops::Range;
 
 pub use super::prompt_kind::PromptKind;
-pub use crate::tui::toolkit::line_editor::{CursorMove, EDITS, Edit};
+pub use crate::tui::toolkit::line_editor::EDITS;
+pub(crate) use crate::tui::toolkit::line_editor::Edit;
 
 /// Maximum length of a line, in bytes.
 pub const LINE_MAX: usize = 4096;
@@ -75,7 +76,7 @@ pub struct Prompt {
     /// The text from this byte on is a suggestion: typing replaces it, and any other edit accepts it.
     suggested_from: Option<usize>,
     /// An existing file that is overwritten if the user enters its name now.
-    pub may_write_over: Option<String>,
+    pub(crate) may_write_over: Option<String>,
 }
 
 /// The text before the first Tab, and the index of the candidate that is now inserted.
@@ -115,7 +116,7 @@ impl Prompt {
     }
 
     /// Appends an example. Enter accepts it, and typing replaces it.
-    pub fn suggest(&mut self, example: &str) {
+    pub(crate) fn suggest(&mut self, example: &str) {
         let from = self.text.len();
         self.insert(example);
         self.suggested_from = Some(from);

@@ -64,7 +64,7 @@ impl Ui {
     }
 
     /// Sets the status line to a warning.
-    pub fn warn(&mut self, text: impl Into<String>) {
+    pub(crate) fn warn(&mut self, text: impl Into<String>) {
         self.status = Some(StatusLine::warning(text.into(), None));
     }
 

@@ -40,18 +40,18 @@ pub struct OpenOverlay {
     /// Text typed into the overlay: a help search, or a lesson number.
     pub typed: String,
     /// What the user has asked a why-question about.
-    pub asked: Option<Subject>,
+    pub(crate) asked: Option<Subject>,
     /// The answers about `asked`, and the moment for which they were computed.
     pub answers: Vec<Answer>,
-    pub answered_at: Option<Moment>,
+    pub(crate) answered_at: Option<Moment>,
     /// The leader at the end of each branch.
-    pub ends: Vec<BranchEnd>,
+    pub(crate) ends: Vec<BranchEnd>,
     /// A branch and its differences from the current moment, one per line.
-    pub comparison: Option<(BranchId, Vec<String>)>,
+    pub(crate) comparison: Option<(BranchId, Vec<String>)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Subject {
+pub(crate) enum Subject {
     /// Everything about a server's state.
     About(NodeId),
     Question(WhyQuestion),
@@ -64,26 +64,26 @@ pub enum Subject {
 /// State of the play's current text.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct TextState {
-    pub page: Option<Page>,
+    pub(crate) page: Option<Page>,
     /// When the text appeared, on the window's clock.
-    pub since: u64,
+    pub(crate) since: u64,
     /// The user closed this text. The next one opens again.
     pub is_closed: bool,
     /// Statements that follow a `note` on the same line wait until the note is read.
-    pub holds_up: bool,
+    pub(crate) holds_up: bool,
     /// The event that decided the answer being shown. The Why pane's cursor stays on it until the page changes.
-    pub reason: Option<EventId>,
+    pub(crate) reason: Option<EventId>,
     /// When the end of the play was reached, or when a held key last repeated there.
-    pub ended: Option<u64>,
+    pub(crate) ended: Option<u64>,
     /// The latest message about an action that the task does not allow.
-    pub refusal: Option<String>,
+    pub(crate) refusal: Option<String>,
     /// The key that the user was last warned about: pressing it again does more than they may expect.
-    pub warned_of: Option<WarnedKey>,
+    pub(crate) warned_of: Option<WarnedKey>,
 }
 
 /// What a key will do if the user presses it again, after a warning that it leaves a question or a task.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WarnedKey {
+pub(crate) enum WarnedKey {
     /// Skips the task: shows its solution and continues.
     PastTask,
     /// Goes back to the previous question or task.
@@ -92,22 +92,22 @@ pub enum WarnedKey {
 
 /// A cause walk: the user steps from an event to its cause, and back.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct CauseWalk {
+pub(crate) struct CauseWalk {
     /// The current event.
-    pub event: ClusterEvent,
+    pub(crate) event: ClusterEvent,
     /// The events visited before it, most recent last.
-    pub trail: Vec<EventId>,
+    pub(crate) trail: Vec<EventId>,
 }
 
 /// The state at the end of a branch, when it was last computed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct BranchEnd {
+pub(crate) struct BranchEnd {
     /// Where the branch ended then. If it has grown since, this summary is out of date.
-    pub end: Moment,
+    pub(crate) end: Moment,
     /// The leader of the highest term, and that term.
-    pub leader: Option<(NodeId, Term)>,
+    pub(crate) leader: Option<(NodeId, Term)>,
     /// That leader reaches a majority, and no higher term has begun.
-    pub leads: bool,
+    pub(crate) leads: bool,
 }
 
 /// The window's state, apart from the simulation.
@@ -121,7 +121,7 @@ pub struct Ui {
     focus: Pane,
     pub(crate) cursors: Cursors,
     /// The text has the focus, if there is one.
-    pub is_text_focused: bool,
+    pub(crate) is_text_focused: bool,
     /// The cursor of the logs is on an entry, not on the whole server.
     pub on_entry: bool,
     /// The focused pane fills the window.
@@ -144,11 +144,11 @@ pub struct Ui {
     /// The zoomed Logs pane replaces the presenter view, to show a conflict's commands.
     pub(crate) presents_zoomed: bool,
     /// When the lecturer first turned a page, on the window's clock, and that page's minute in the lecture's plan.
-    pub lecture: Option<(u64, u64)>,
+    pub(crate) lecture: Option<(u64, u64)>,
     /// The lecture's current minute. `None` until the lecturer first turns a page.
-    pub minute: Option<u64>,
+    pub(crate) minute: Option<u64>,
     /// The space reserved for the logs of the open play.
-    pub log_space: LogSpace,
+    pub(crate) log_space: LogSpace,
     /// The name of the play for which `log_space` was computed.
     pub(super) log_space_of: Option<String>,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
@@ -159,13 +159,13 @@ pub struct Ui {
     /// The position of a page in the play, and a description of the task's model solution to show above that page.
     pub model: Option<(usize, String)>,
     /// The last key answered a question. Until another key is used, the answer letters do not have their usual meaning.
-    pub has_answered: bool,
+    pub(crate) has_answered: bool,
     pub(crate) choice_cursor: ChoiceCursor,
     /// How far the reading column is scrolled while no overlay is open, as in the welcome text.
     pub(crate) default_sheet_scroll: Scroll,
     /// How many statements of the open play have been scanned for `be`, which starts or ends a role play. `None` if the
     /// play has no `be`.
-    pub be_read_up_to: Option<usize>,
+    pub(crate) be_read_up_to: Option<usize>,
     /// Violations that the user has not dismissed yet.
     pub alarm: Option<AlarmOverlay>,
     pub opened: OpenOverlay,
@@ -180,9 +180,9 @@ pub struct Ui {
     pub is_running: bool,
     pub(super) menu_pause: MenuPause,
     /// The file that the run was last saved to.
-    pub saved_as: Option<String>,
+    pub(crate) saved_as: Option<String>,
     /// The last moment that the file `saved_as` holds.
-    pub saved_at: Option<Moment>,
+    pub(crate) saved_at: Option<Moment>,
     /// Describes the run that is being written, or that `saved_as` holds.
     pub(crate) saved_extent: Option<SavedExtent>,
     pub(crate) hand_in: Option<PendingHandIn>,
@@ -190,7 +190,7 @@ pub struct Ui {
     pub earlier_runs: usize,
     /// The number of runs that stayed open when the user returned from them.
     pub(crate) left_runs: usize,
-    pub walk: Option<CauseWalk>,
+    pub(crate) walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
 }
@@ -313,7 +313,7 @@ impl Ui {
     }
 
     /// Whether keys go to the open text rather than to a pane.
-    pub fn is_on_text(&self) -> bool {
+    pub(crate) fn is_on_text(&self) -> bool {
         self.is_text_focused && self.top_pane() == Some(Pane::Text)
     }
 
@@ -355,7 +355,7 @@ impl Ui {
     }
 
     /// Moves the cursor of the active pane.
-    pub fn scroll(&mut self, motion: Motion, extent: Extent) -> bool {
+    pub(crate) fn scroll(&mut self, motion: Motion, extent: Extent) -> bool {
         let pane = self.pane_in_use();
         self.pane_scroll_mut(pane).go(motion, extent)
     }
@@ -397,7 +397,7 @@ impl Ui {
     }
 
     /// Returns to the newest event. Returns whether the Why pane was on an earlier one.
-    pub fn follow_newest(&mut self) -> bool {
+    pub(crate) fn follow_newest(&mut self) -> bool {
         self.walk = None;
         let was_on_earlier = !self.follows_newest;
         self.follows_newest = true;

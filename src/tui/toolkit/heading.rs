@@ -13,24 +13,24 @@ const COUNTER_PADDING: u16 = 3;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Heading {
     /// Replaces the pane's name.
-    pub name: Option<String>,
+    pub(crate) name: Option<String>,
     /// The caption after the name. It includes its own padding.
     pub says: Line<'static>,
     /// The counter at the right end of the heading, such as `3 in flight`.
-    pub counts: Line<'static>,
+    pub(crate) counts: Line<'static>,
     /// Progress as `(position, length)`. If set, the heading's line is drawn as a progress bar.
-    pub progress: Option<(usize, usize)>,
+    pub(crate) progress: Option<(usize, usize)>,
 }
 
 impl Heading {
     /// A heading with only a counter: `3 in flight`.
-    pub fn counting(theme: &Theme, counter: impl Into<String>) -> Self {
+    pub(crate) fn counting(theme: &Theme, counter: impl Into<String>) -> Self {
         let counter = Line::styled(counter.into(), theme.label());
         Self { counts: counter, ..Self::default() }
     }
 
     /// Draws the line at the top of an area.
-    pub fn draw(
+    pub(crate) fn draw(
         &self,
         name: &str,
         is_focused: bool,

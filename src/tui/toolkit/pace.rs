@@ -12,8 +12,7 @@ pub struct Speed {
 
 impl Speed {
     /// Parses one of the [`SPEEDS`], such as `x2`, `2x`, `2`, `0.5` or `max`. The error lists them.
-    #[doc(hidden)]
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim().to_ascii_lowercase();
         let factor = match text.trim_matches(['x', '×']) {
             "0.25" | ".25" => "1/4",
@@ -45,7 +44,7 @@ pub const SPEEDS: [Speed; 10] = [
 ];
 
 /// The index of `x1` in [`SPEEDS`].
-pub const SPEED_DEFAULT: usize = 2;
+pub(crate) const SPEED_DEFAULT: usize = 2;
 
 /// The most time that is caught up at once, in microseconds. A longer gap means that the program was not running.
 pub const CATCH_UP_MAX: u64 = 250_000;
@@ -115,10 +114,10 @@ pub struct BatchSizer {
 pub const BATCH_TIME: u64 = 1_000;
 
 /// Time spent on a key's work before drawing, in microseconds, so that most keys produce one frame with their full effect.
-pub const ANSWER_TIME: u64 = 1_000;
+pub(crate) const ANSWER_TIME: u64 = 1_000;
 
 /// How long requested work may delay the next key, in microseconds. Short enough for Esc to feel immediate.
-pub const DONE_FIRST_TIME: u64 = 50_000;
+pub(crate) const DONE_FIRST_TIME: u64 = 50_000;
 
 impl Default for BatchSizer {
     fn default() -> Self {
@@ -170,7 +169,7 @@ impl FrameLimiter {
 
 /// How long a question or task must be visible before it accepts a key, in microseconds, so that a held key does not
 /// answer it. This is about the initial delay of key repeat; later repeats come within [`HELD_MAX`].
-pub const SEEN_MIN: u64 = 700_000;
+pub(crate) const SEEN_MIN: u64 = 700_000;
 
 /// The same key within this many microseconds counts as held down.
-pub const HELD_MAX: u64 = 200_000;
+pub(crate) const HELD_MAX: u64 = 200_000;

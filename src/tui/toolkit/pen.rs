@@ -47,12 +47,12 @@ impl<'b> Pen<'b> {
     }
 
     /// How many columns are left.
-    pub fn room(&self) -> u16 {
+    pub(crate) fn room(&self) -> u16 {
         cells(self.end - self.cursor)
     }
 
     /// The column that is written next, from the start of the row.
-    pub fn column(&self) -> u16 {
+    pub(crate) fn column(&self) -> u16 {
         cells(self.cursor)
     }
 
@@ -91,7 +91,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Writes the text right-aligned into exactly `width` columns.
-    pub fn right(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
+    pub(crate) fn right(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
         let used = columns(text).min(width);
         self.repeat(' ', width - used, style);
         self.left(text, used, style)
@@ -105,7 +105,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Writes styled spans.
-    pub fn line(&mut self, line: &Line<'_>) -> &mut Self {
+    pub(crate) fn line(&mut self, line: &Line<'_>) -> &mut Self {
         for span in &line.spans {
             self.text(&span.content, line.style.patch(span.style));
         }
@@ -113,7 +113,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Restyles the next columns without changing their text.
-    pub fn paint(&mut self, columns: u16, style: Style) -> &mut Self {
+    pub(crate) fn paint(&mut self, columns: u16, style: Style) -> &mut Self {
         let end = (self.cursor + usize::from(columns)).min(self.end);
         for cell in &mut self.cells[self.cursor..end] {
             cell.set_style(style);
@@ -137,7 +137,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Writes one character if it fits. A combining mark is added to the previous cell.
-    pub fn symbol(&mut self, character: char, style: Style) -> &mut Self {
+    pub(crate) fn symbol(&mut self, character: char, style: Style) -> &mut Self {
         match char_width(character) {
             0 => self.combine_with_last(character),
             width if self.cursor + width > self.end => {}
@@ -153,7 +153,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Repeats a symbol that is one column wide.
-    pub fn repeat(&mut self, symbol: char, times: u16, style: Style) -> &mut Self {
+    pub(crate) fn repeat(&mut self, symbol: char, times: u16, style: Style) -> &mut Self {
         for _ in 0..times.min(self.room()) {
             self.put(symbol, style);
         }
@@ -167,13 +167,13 @@ impl<'b> Pen<'b> {
     }
 
     /// Advances to a column, counted from the start of the row. Never moves back.
-    pub fn go_to(&mut self, column: u16) -> &mut Self {
+    pub(crate) fn go_to(&mut self, column: u16) -> &mut Self {
         self.cursor = usize::from(column).min(self.end).max(self.cursor);
         self
     }
 
     /// Advances until `columns` are left. Does not move if fewer are left already.
-    pub fn go_to_last(&mut self, columns: u16) -> &mut Self {
+    pub(crate) fn go_to_last(&mut self, columns: u16) -> &mut Self {
         let target = self.end.saturating_sub(usize::from(columns));
         self.cursor = self.cursor.max(target);
         self
@@ -216,7 +216,7 @@ impl<'b> Pen<'b> {
 }
 
 /// Converts a count to `u16`, the type of widths and heights on the screen. Saturates.
-pub fn cells(count: impl TryInto<u16>) -> u16 {
+pub(crate) fn cells(count: impl TryInto<u16>) -> u16 {
     count.try_into().unwrap_or(u16::MAX)
 }
 
@@ -253,7 +253,7 @@ pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
 }
 
 /// The number of decimal digits.
-pub fn digits(number: u64) -> u16 {
+pub(crate) fn digits(number: u64) -> u16 {
     cells(number.checked_ilog10().unwrap_or(0) + 1)
 }
 

@@ -15,7 +15,7 @@ pub enum Motion {
 }
 
 impl Motion {
-    pub fn is_sideways(self) -> bool {
+    pub(crate) fn is_sideways(self) -> bool {
         matches!(self, Self::Left | Self::Right)
     }
 
@@ -73,7 +73,7 @@ impl Scroll {
     }
 
     /// Moves the cursor to a given row.
-    pub fn put(&mut self, line: usize, extent: Extent) {
+    pub(crate) fn put(&mut self, line: usize, extent: Extent) {
         self.cursor = line;
         self.fit(extent);
     }

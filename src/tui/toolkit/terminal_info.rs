@@ -73,7 +73,7 @@ impl TerminalInfo {
     }
 
     /// The palette: none without colours, otherwise that of `--theme`, otherwise one that suits the terminal.
-    pub fn palette(&self, choice: ColorChoice, theme: Option<Palette>) -> Palette {
+    pub(crate) fn palette(&self, choice: ColorChoice, theme: Option<Palette>) -> Palette {
         match (self.color_depth(choice), theme) {
             (ColorDepth::Never, _) => Palette::Never,
             (_, Some(theme)) => theme,
@@ -87,7 +87,7 @@ impl TerminalInfo {
     }
 
     /// Whether the background is light, according to `COLORFGBG`.
-    pub fn is_light(&self) -> Option<bool> {
+    pub(crate) fn is_light(&self) -> Option<bool> {
         let background: u8 = self.colorfgbg.as_deref()?.rsplit(';').next()?.parse().ok()?;
         // Light grey, and the bright colours except for dark grey.
         Some(matches!(background, 7 | 9..=15))
@@ -99,7 +99,7 @@ impl TerminalInfo {
     /// GNU screen is never queried. We detect the end of the replies by asking for the device attributes last, but GNU
     /// screen answers that query before the outer terminal reports its colour. The late report could reach the shell as
     /// typed keys.
-    pub fn asks_for_background(&self, choice: ColorChoice, theme: Option<Palette>) -> bool {
+    pub(crate) fn asks_for_background(&self, choice: ColorChoice, theme: Option<Palette>) -> bool {
         let is_in_gnu_screen = is_set(self.sty.as_deref())
             || self.term.as_deref().is_some_and(|term| term.starts_with("screen."));
         matches!(theme, None | Some(Palette::Dark | Palette::Light))

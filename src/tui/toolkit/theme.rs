@@ -91,7 +91,7 @@ signs! {
 
 impl Signs {
     /// The symbol at a position of a vote meter: a vote received, a vote still needed, or one of the rest.
-    pub fn vote(&self, position: usize, received: usize, needed: usize) -> char {
+    pub(crate) fn vote(&self, position: usize, received: usize, needed: usize) -> char {
         let [received_sign, needed_sign, other_sign] = self.votes;
         if position < received {
             received_sign
@@ -117,9 +117,9 @@ impl Signs {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Theme {
     pub palette: Palette,
-    pub signs: &'static Signs,
+    pub(crate) signs: &'static Signs,
     /// Whether the background is light, if known.
-    pub is_on_light: Option<bool>,
+    pub(crate) is_on_light: Option<bool>,
 }
 
 impl Default for Theme {
@@ -188,7 +188,7 @@ impl Theme {
 
     /// Default text and background colours to paint, if any. The dark and light palettes paint their own unless the
     /// terminal is known to match, because they are unreadable on the wrong background.
-    pub fn paper(&self) -> Option<(Color, Color)> {
+    pub(crate) fn paper(&self) -> Option<(Color, Color)> {
         let (foreground, background) = match self.palette {
             Palette::Dark => (188, PAPER_DARK),
             Palette::Light => (234, 231),
@@ -236,7 +236,7 @@ impl Theme {
     }
 
     /// Replaces the [`UNICODE`] symbols in a text with this theme's.
-    pub fn drawn(&self, text: &str) -> String {
+    pub(crate) fn drawn(&self, text: &str) -> String {
         let unicode_signs = UNICODE.in_legend();
         let theme_signs = self.signs.in_legend();
         let [open, close] = self.comparison_signs();
@@ -264,7 +264,7 @@ impl Theme {
     }
 
     /// Whether background colours are available to add meaning to a symbol.
-    pub fn has_fills(&self) -> bool {
+    pub(crate) fn has_fills(&self) -> bool {
         self.palette != Palette::Never
     }
 
@@ -348,7 +348,7 @@ impl Theme {
     }
 
     /// For the `!` before a conflicting term, and a violated invariant.
-    pub fn alarm(&self) -> Style {
+    pub(crate) fn alarm(&self) -> Style {
         match self.palette {
             Palette::Never => BOLD.add_modifier(Modifier::REVERSED),
             Palette::Sixteen => BOLD.fg(Color::White).bg(Color::Red),
@@ -436,7 +436,7 @@ impl Theme {
     }
 
     /// The symbol and style of the rule above a pane.
-    pub fn pane_rule(&self, focused: bool) -> (char, Style) {
+    pub(crate) fn pane_rule(&self, focused: bool) -> (char, Style) {
         let [thin, thick] = self.signs.rules;
         if focused { (thick, self.loud()) } else { (thin, self.rule()) }
     }

@@ -4,7 +4,7 @@ use super::glyphs::glyphs;
 use super::pen::columns;
 
 /// Wraps `text` after the prefix `margin`, and indents later lines to match. `width` includes the prefix.
-pub fn wrap_beside(margin: &str, text: &str, width: u16) -> Vec<String> {
+pub(crate) fn wrap_beside(margin: &str, text: &str, width: u16) -> Vec<String> {
     let indent = " ".repeat(columns(margin).into());
     let margins = std::iter::once(margin).chain(std::iter::repeat(&*indent));
     let lines = wrap(text, width.saturating_sub(columns(margin)));
@@ -12,7 +12,7 @@ pub fn wrap_beside(margin: &str, text: &str, width: u16) -> Vec<String> {
 }
 
 /// Wraps `text`, and puts `indent` before every line but the first. `width` includes the indent.
-pub fn wrap_hanging(text: &str, width: u16, indent: &str) -> Vec<String> {
+pub(crate) fn wrap_hanging(text: &str, width: u16, indent: &str) -> Vec<String> {
     let Some(first) = wrap(text, width).into_iter().next() else { return vec![String::new()] };
     let rest = text.trim_start().strip_prefix(first.trim_start()).unwrap_or_default();
     std::iter::once(first).chain(wrap_beside(indent, rest.trim_start(), width)).collect()

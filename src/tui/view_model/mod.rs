@@ -41,9 +41,11 @@ mod wording;
 
 pub(crate) use keymap::refusal::{KeyRefusal, KeyResult};
 pub(crate) use layer::{Flow, InputResult, KeyPress, LAYER_DEFAULTS, Layer};
-pub use pane_row::{PANE_DEFAULTS, PaneRow};
-pub use pane_row::{Target, newest_or};
-pub use status::ServerStatus;
+pub(crate) use pane_row::PANE_DEFAULTS;
+pub use pane_row::PaneRow;
+pub(crate) use pane_row::{Target, newest_or};
+pub(crate) use status::ServerStatus;
 pub use view::View;
+pub use wording::step_words;
+pub(crate) use wording::words;
 pub(crate) use wording::{rpc_lines, shorten};
-pub use wording::{step_words, words};

@@ -42,7 +42,7 @@ pub struct PaneRow {
 }
 
 /// The defaults for a pane's definition.
-pub const PANE_DEFAULTS: PaneRow = PaneRow {
+pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
     pane: Pane::Logs,
     name: "",
     modes: &[
@@ -72,7 +72,7 @@ pub const PANE_DEFAULTS: PaneRow = PaneRow {
 
 /// The target of a click.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Target {
+pub(crate) enum Target {
     Server(NodeId),
     Entry(NodeId, Index),
     /// A zero-based row, to put the pane's cursor on.
@@ -81,7 +81,7 @@ pub enum Target {
 }
 
 /// The newest event that matches, or else the newest event.
-pub fn newest_or(
+pub(crate) fn newest_or(
     view: &View<'_>,
     predicate: &dyn Fn(&ClusterEvent) -> bool,
 ) -> Option<ClusterEvent> {

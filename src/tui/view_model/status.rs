@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 
 /// A server's status, as all panes show it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ServerStatus {
+pub(crate) enum ServerStatus {
     /// It leads and reaches a majority.
     Leader,
     /// It leads, but others have moved on to a higher term.
@@ -74,12 +74,12 @@ impl<'a> View<'a> {
     }
 
     /// Whether the server is collecting votes or pre-votes.
-    pub fn gathers_votes(&self, node: NodeView<'a>) -> bool {
+    pub(crate) fn gathers_votes(&self, node: NodeView<'a>) -> bool {
         matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
     }
 
     /// `2 of 5 votes`, or just `2 votes` if the total would give an answer away.
-    pub fn votes(&self, node: NodeView<'_>) -> String {
+    pub(crate) fn votes(&self, node: NodeView<'_>) -> String {
         let (singular, plural) = words::vote_nouns(node);
         let tally = if self.shows().explanations { self.facts.votes(node) } else { None };
         match tally {
@@ -93,7 +93,7 @@ impl<'a> View<'a> {
     }
 
     /// `s4 has 2 of 5 votes`. Its own vote counts only once it is on disk.
-    pub fn candidacy(&self, node: NodeView<'_>) -> String {
+    pub(crate) fn candidacy(&self, node: NodeView<'_>) -> String {
         let id = node.id();
         let is_candidate = node.role() == Some(Role::Candidate);
         let has_voted = node.hard_state().vote == Some(id) && node.members().voters.contains(id);
@@ -104,7 +104,7 @@ impl<'a> View<'a> {
     }
 
     /// The candidate that is closest to winning.
-    pub fn first_candidate(&self) -> Option<NodeView<'a>> {
+    pub(crate) fn first_candidate(&self) -> Option<NodeView<'a>> {
         self.leading_candidates().first().copied()
     }
 

@@ -1,6 +1,6 @@
-//! The keys of the servers' stores: which of them differ, which are newest, and what each server has for one.
+//! The keys of the servers' stores: which of them differ, and which are newest.
 
-use super::{View, words};
+use super::View;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Payload;
@@ -11,24 +11,12 @@ use crate::sim::explain::conflict::partition_index;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// The most characters that are shown of a value.
-const VALUE_CHARS_MAX: usize = 60;
 /// The most keys that are listed as differing.
 const DIFFERING_KEYS_MAX: usize = 200;
 /// The most keys of a store that are searched for recent ones.
 const KEYS_SEARCHED_MAX: usize = 64;
 /// The number of applied entries that are searched for the newest keys.
 const RECENT_ENTRIES_MAX: u64 = 24;
-
-/// A server's value for a key, compared with that of [`Keys::owner`].
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum StoreValue {
-    Same,
-    Other(String),
-    Absent,
-    /// The server is down, so it has no store.
-    Down,
-}
 
 /// Why a server's store is not compared with the others.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -91,9 +79,9 @@ pub(crate) fn differing_servers(view: &View<'_>) -> NodeSet {
 pub struct Keys<'a> {
     /// The server whose values are shown: the selected one if it is compared, or else the leader, or the one that has
     /// applied most.
-    pub owner: NodeView<'a>,
+    pub(crate) owner: NodeView<'a>,
     /// The keys on which they differ. `None` if there are too many.
-    pub differing: Option<Vec<&'a [u8]>>,
+    pub(crate) differing: Option<Vec<&'a [u8]>>,
     /// The differing keys that the owner lacks, in order.
     missing: Vec<&'a [u8]>,
 }
@@ -122,13 +110,8 @@ impl<'a> Keys<'a> {
         Some(Self { owner, differing: Some(Vec::from_iter(differing)), missing })
     }
 
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.owner.store().iter().len() + self.missing.len()
-    }
-
-    /// The number of keys that have the same value on all live servers.
-    pub fn same(&self) -> usize {
-        self.count() - self.differing.as_ref().map_or(0, Vec::len)
     }
 
     /// The key at a position in the list, with the owner's value.
@@ -202,19 +185,6 @@ pub(crate) fn keys_by_importance<'a>(view: &View<'a>, keys: &Keys<'a>) -> Vec<&'
         recent_keys(view).into_iter().partition(|key| differing.binary_search(key).is_ok());
     let older = differing.iter().filter(|key| !recent.contains(key) && !is_filler(view, key));
     recent.iter().chain(older).chain(&agreed).copied().collect()
-}
-
-/// A server's value for a key, compared with the owner's.
-pub fn holding(node: NodeView<'_>, key: &[u8], owner_entry: Option<&StoreEntry>) -> StoreValue {
-    if !node.is_up() {
-        return StoreValue::Down;
-    }
-    let Some(entry) = node.store().get(key) else { return StoreValue::Absent };
-    if owner_entry.is_some_and(|owner_entry| entry.value == owner_entry.value) {
-        StoreValue::Same
-    } else {
-        StoreValue::Other(words::value(&entry.value, VALUE_CHARS_MAX))
-    }
 }
 
 /// The keys that a server has set most recently and still has, newest first.

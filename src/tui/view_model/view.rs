@@ -36,14 +36,14 @@ use std::cell::{Cell, OnceCell};
 /// Everything that a frame is drawn from.
 pub struct View<'a> {
     pub simulation: &'a Simulation,
-    pub ui: &'a Ui,
-    pub theme: &'a Theme,
+    pub(crate) ui: &'a Ui,
+    pub(crate) theme: &'a Theme,
     /// The servers and the network at this moment.
     pub cluster: ClusterView<'a>,
     /// Derived facts: who leads, what is committed, who reaches whom.
     pub facts: Facts<'a>,
     /// A question is open or comes next, so nothing may give its answer away.
-    pub hides_answers: bool,
+    pub(crate) hides_answers: bool,
     /// The server that the user plays. Only what it knows is shown.
     pub playing_as: Option<&'a RolePlay>,
     /// How far the running clock is between two ticks.
@@ -188,17 +188,17 @@ impl<'a> View<'a> {
     }
 
     /// Whether a server may be shown.
-    pub fn sees(&self, node: NodeId) -> bool {
+    pub(crate) fn sees(&self, node: NodeId) -> bool {
         self.playing_as.is_none_or(|role_play| role_play.server == node)
     }
 
     /// Whether an event may be shown.
-    pub fn may_show(&self, event: &ClusterEvent) -> bool {
+    pub(crate) fn may_show(&self, event: &ClusterEvent) -> bool {
         self.playing_as.is_none() || event.node.is_some_and(|node| self.sees(node))
     }
 
     /// The servers that may be shown.
-    pub fn seen_nodes(&self) -> impl Iterator<Item = NodeView<'a>> {
+    pub(crate) fn seen_nodes(&self) -> impl Iterator<Item = NodeView<'a>> {
         self.cluster.nodes().filter(|node| self.sees(node.id()))
     }
 
@@ -217,7 +217,7 @@ impl<'a> View<'a> {
     }
 
     /// The messages in flight that may be shown.
-    pub fn seen_flights(&self) -> impl Iterator<Item = &'a InFlight> {
+    pub(crate) fn seen_flights(&self) -> impl Iterator<Item = &'a InFlight> {
         let is_visible = |flight: &&InFlight| match self.playing_as {
             Some(role_play) => {
                 role_play.question().is_some_and(|question| question.message == Some(flight.number))
@@ -228,7 +228,7 @@ impl<'a> View<'a> {
     }
 
     /// The highest committed index; in role play, the played server's commit index.
-    pub fn committed(&self) -> Index {
+    pub(crate) fn committed(&self) -> Index {
         match self.playing_as.and_then(|role_play| self.cluster.node(role_play.server)) {
             Some(played) => played.commit_index(),
             None => self.facts.committed(),
@@ -355,7 +355,7 @@ impl<'a> View<'a> {
     }
 
     /// The number of messages in flight, plus those that the last action lost.
-    pub fn message_count(&self) -> usize {
+    pub(crate) fn message_count(&self) -> usize {
         self.cluster.flight_count() + self.simulation.feed().lost().len()
     }
 
@@ -366,7 +366,7 @@ impl<'a> View<'a> {
     }
 
     /// The lost message under the Network pane's cursor, if it is on one.
-    pub fn selected_loss(&self) -> Option<&'a LostMessage> {
+    pub(crate) fn selected_loss(&self) -> Option<&'a LostMessage> {
         let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
         self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)
     }
@@ -381,7 +381,7 @@ impl<'a> View<'a> {
     }
 
     /// Whether keys act on this server.
-    pub fn is_selected(&self, node: NodeId) -> bool {
+    pub(crate) fn is_selected(&self, node: NodeId) -> bool {
         self.selected().id() == node
     }
 
@@ -415,7 +415,7 @@ impl<'a> View<'a> {
     }
 
     /// Whether there is an earlier run to return to.
-    pub fn has_earlier_run(&self) -> bool {
+    pub(crate) fn has_earlier_run(&self) -> bool {
         self.ui.earlier_runs > 0 || self.simulation.history().was_started_over()
     }
 
@@ -442,12 +442,12 @@ impl<'a> View<'a> {
     }
 
     /// Whether election timers are on.
-    pub fn has_timers(&self) -> bool {
+    pub(crate) fn has_timers(&self) -> bool {
         self.cluster.setup().node.election_ticks.is_some()
     }
 
     /// Whether this is a replay of server processes, in which nothing happens by itself.
-    pub fn is_replay(&self) -> bool {
+    pub(crate) fn is_replay(&self) -> bool {
         follow::is_replay(self.cluster)
     }
 

@@ -116,7 +116,7 @@ pub enum WindowCommand {
 
 impl WindowCommand {
     /// Whether this is a question, whose answer could give too much away.
-    pub fn asks(&self) -> bool {
+    pub(crate) fn asks(&self) -> bool {
         matches!(
             self,
             Self::AskSelected
@@ -174,7 +174,7 @@ pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowC
 
 /// Returns the error for a line that does not start with a verb of the play language. Call it after [`read`] has
 /// returned `None`. The verb `cluster` is an error too, because a cluster is already running.
-pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
+pub(crate) fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     let is_word_char =
         |character: char| character.is_alphanumeric() || character == '-' || character == '_';
     let word = line.trim_start().split(|character| !is_word_char(character)).next().unwrap_or("");

@@ -1,7 +1,7 @@
 //! Child processes: pipes that never block, limits on all that a child can send, and cleanup of its descendants.
 
-use granary::judge::LINE_BYTES_MAX;
-use granary::tui::frontends::terminal::process_ids::ProcessIds;
+use crate::judge::LINE_BYTES_MAX;
+use crate::tui::frontends::terminal::process_ids::ProcessIds;
 use rustix::event::{PollFd, PollFlags};
 use rustix::io::ioctl_fionbio;
 use rustix::process::{

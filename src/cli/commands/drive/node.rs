@@ -3,8 +3,8 @@
 
 use super::child::NodeProcess;
 use crate::cli::commands::drive_args::DriveArgs;
+use crate::raft::text::visible_bytes;
 use anyhow::{Context, Result};
-use granary::text::visible_bytes;
 use std::collections::VecDeque;
 use std::fs::{self, File};
 use std::io::Write;

@@ -2,11 +2,11 @@
 //!
 //! A tick stands for a millisecond.
 
+use crate::raft::ids::NodeId;
+use crate::sim::cluster::action::{NodeAction, NodeSelector};
+use crate::sim::cluster::{Action, Cluster, EventBuffer};
+use crate::sim::play::{Instruction, Play, parse_play};
 use anyhow::{Result, anyhow};
-use granary::cluster::action::{NodeAction, NodeSelector};
-use granary::cluster::{Action, Cluster, EventBuffer};
-use granary::ids::NodeId;
-use granary::play::{Instruction, Play, parse_play};
 use std::fmt;
 
 /// A trial that has no leader after this many milliseconds is given up.

@@ -8,17 +8,17 @@ use super::search::{search, starting_state};
 use crate::cli::args::StartArgs;
 use crate::cli::sources::STDIN;
 use crate::cli::start::parse_condition;
-use granary::cluster::{EventBuffer, PlanStatus};
-use granary::ids::NODES_MAX;
-use granary::play::condition::{Bound, Comparison, Condition, FieldTest, Operator};
-use granary::play::parse_play;
-use granary::play::print::condition_text;
-use granary::play::run::Run;
-use granary::play::script::Script;
-use granary::play::statement::{Instruction, Play};
-use granary::search::SearchStatus;
-use granary::session::saved::saving::{in_shell_quotes, replay_statements, shell_word};
-use granary::session::{SHIPPED, ShippedPlay, Simulation, shipped_play};
+use crate::raft::ids::NODES_MAX;
+use crate::session::saved::saving::{in_shell_quotes, replay_statements, shell_word};
+use crate::session::{SHIPPED, ShippedPlay, Simulation, shipped_play};
+use crate::sim::cluster::{EventBuffer, PlanStatus};
+use crate::sim::play::condition::{Bound, Comparison, Condition, FieldTest, Operator};
+use crate::sim::play::parse_play;
+use crate::sim::play::print::condition_text;
+use crate::sim::play::run::Run;
+use crate::sim::play::script::Script;
+use crate::sim::play::statement::{Instruction, Play};
+use crate::sim::search::SearchStatus;
 use std::path::Path;
 
 /// How many actions to go back, at most, from where a built-in play reaches the condition.

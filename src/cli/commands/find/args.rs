@@ -2,8 +2,8 @@
 
 use crate::cli::args::{MEMORY_DEFAULT, RulesOff, StartArgs};
 use crate::cli::values::{memory, up_to};
+use crate::session::finding::{STATES, STATES_MAX};
 use clap::Args;
-use granary::session::finding::{STATES, STATES_MAX};
 
 #[derive(Args, Debug, Clone)]
 pub struct FindArgs {

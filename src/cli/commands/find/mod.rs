@@ -1,4 +1,4 @@
-//! The `find` command: prints the shortest path to a condition as a play. The search is `granary::session::finding`.
+//! The `find` command: prints the shortest path to a condition as a play. The search is `crate::session::finding`.
 //!
 //! If nothing is found, it reports how far it looked, and [`advice`] suggests commands that would succeed.
 
@@ -9,11 +9,11 @@ mod search;
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
+use crate::session::SearchResult;
+use crate::session::saved::saving::found_text;
+use crate::sim::search::SearchStatus;
 use anyhow::Result;
 use args::FindArgs;
-use granary::search::SearchStatus;
-use granary::session::SearchResult;
-use granary::session::saved::saving::found_text;
 use search::{search, starting_state};
 
 records! {

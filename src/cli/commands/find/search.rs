@@ -2,9 +2,9 @@
 
 use super::args::FindArgs;
 use crate::cli::start::Launch;
+use crate::session::{SearchResult, Simulation, StatementOutcome};
+use crate::sim::cluster::Setup;
 use anyhow::{Context, Result};
-use granary::cluster::Setup;
-use granary::session::{SearchResult, Simulation, StatementOutcome};
 
 /// Steps between two checks of the outcome.
 const SLICE_STEPS: usize = 100_000;

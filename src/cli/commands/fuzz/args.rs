@@ -2,11 +2,11 @@
 
 use crate::cli::args::{MEMORY_DEFAULT, RulesOff};
 use crate::cli::values::{memory, one_of, seeds, up_to};
+use crate::raft::node::Rules;
+use crate::raft::storage::{DISK_FLAWS, DiskFlaw};
+use crate::sim::fuzz::options::{FUZZED_NODES_MAX, FUZZED_TICKS_MAX};
+use crate::sim::fuzz::{FuzzOptions, PROFILES, Profile};
 use clap::{Args, ValueHint, value_parser};
-use granary::fuzz::options::{FUZZED_NODES_MAX, FUZZED_TICKS_MAX};
-use granary::fuzz::{FuzzOptions, PROFILES, Profile};
-use granary::node::Rules;
-use granary::storage::{DISK_FLAWS, DiskFlaw};
 use std::num::NonZero;
 use std::ops::Range;
 use std::path::PathBuf;

@@ -6,10 +6,10 @@ use super::args::{FuzzArgs, OUT_DEFAULT};
 use super::records::FindingLine;
 use crate::cli::json::Record;
 use crate::cli::output::{Output, print_error};
-use granary::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
-use granary::play::print::{condition_text, play_text};
-use granary::session::saved::saving::{in_shell_quotes, shell_word};
-use granary::tui::frontends::terminal::files;
+use crate::session::saved::saving::{in_shell_quotes, shell_word};
+use crate::sim::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
+use crate::sim::play::print::{condition_text, play_text};
+use crate::tui::frontends::terminal::files;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -1,4 +1,4 @@
-//! The `fuzz` command: runs seeds on a pool of threads. `granary::fuzz` defines a single run.
+//! The `fuzz` command: runs seeds on a pool of threads. `crate::sim::fuzz` defines a single run.
 //!
 //! Outcomes are reported in seed order, so the output does not depend on the number of threads. A "mark" is a coverage
 //! counter: it counts how often one of the situations in [`MARKS`] occurs.
@@ -13,12 +13,12 @@ use crate::cli::json::Record;
 use crate::cli::os;
 use crate::cli::output::{Output, print_error};
 use crate::cli::start::parse_condition;
+use crate::sim::fuzz::options::FUZZED_NODES_MAX;
+use crate::sim::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, search_seed};
+use crate::tui::frontends::terminal::panics;
 use anyhow::{Context, Result};
 use args::FuzzArgs;
 use findings::Findings;
-use granary::fuzz::options::FUZZED_NODES_MAX;
-use granary::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, search_seed};
-use granary::tui::frontends::terminal::panics;
 use progress::FuzzProgress;
 use records::SummaryLine;
 use std::collections::BTreeMap;

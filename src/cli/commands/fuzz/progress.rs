@@ -1,7 +1,7 @@
 //! The progress of `fuzz` on standard error: a status line on a terminal, and a few plain lines otherwise.
 
 use crate::cli::status_line;
-use granary::fuzz::Summary;
+use crate::sim::fuzz::Summary;
 use std::io::{self, IsTerminal};
 use std::ops::Range;
 use std::time::{Duration, Instant};

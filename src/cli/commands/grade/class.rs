@@ -1,10 +1,10 @@
 //! Finds and grades a class's submissions (*hand-ins*), in the folder layouts that course platforms export.
 
 use crate::cli::sources;
-use granary::play::parse_bytes;
-use granary::play::statement::SourcePosition;
-use granary::session::course::grading::{Exercise, Grade, Judgement};
-use granary::text::visible;
+use crate::raft::text::visible;
+use crate::session::course::grading::{Exercise, Grade, Judgement};
+use crate::sim::play::parse_bytes;
+use crate::sim::play::statement::SourcePosition;
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};

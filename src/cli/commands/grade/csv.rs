@@ -1,6 +1,6 @@
 //! Cells of CSV (RFC 4180), written so that a spreadsheet does not evaluate them.
 
-use granary::text::visible;
+use crate::raft::text::visible;
 
 /// The separators that spreadsheets assume, depending on their region.
 const USUAL_SEPARATORS: [char; 2] = [',', ';'];

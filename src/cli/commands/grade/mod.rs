@@ -1,4 +1,4 @@
-//! The `grade` command: prints a verdict for each student's hand-in. `granary::session::course::grading` decides it.
+//! The `grade` command: prints a verdict for each student's hand-in. `crate::session::course::grading` decides it.
 
 mod class;
 mod csv;
@@ -8,11 +8,11 @@ use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::{padded, width_of};
+use crate::raft::text::visible;
+use crate::session::course::grading::{Exercise, Grade, Judgement};
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use class::{Class, Entry, Kind};
-use granary::session::course::grading::{Exercise, Grade, Judgement};
-use granary::text::visible;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::Path;

@@ -3,8 +3,8 @@
 use super::options::FieldArgs;
 use crate::cli::os;
 use crate::cli::sources::{STDIN, display_name, trace_in};
-use granary::judge::{TraceJudgement, TraceLine};
-use granary::session::saved::saving::shell_word;
+use crate::judge::{TraceJudgement, TraceLine};
+use crate::session::saved::saving::shell_word;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};

@@ -2,7 +2,7 @@
 
 use super::files::JudgedTrace;
 use crate::cli::json::{Record, records};
-use granary::judge::{TraceLine, TraceOutcome, TraceVerdict};
+use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use serde_json::{Value, json};
 
 records! {

@@ -1,6 +1,6 @@
 //! The `judge` command: checks traces of other Raft implementations, from files or standard input.
 //!
-//! `granary::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
+//! `crate::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
 
 pub mod files;
 mod json;
@@ -13,10 +13,10 @@ pub use json::RECORDS;
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::output::Output;
 use crate::cli::sources::{STDIN, display_name, without_system_files};
+use crate::judge::{FieldSpelling, TraceJudgement, TraceOutcome};
 use anyhow::{Result, bail};
 use clap::{Args, ValueHint};
 use files::{JudgedTrace, open};
-use granary::judge::{FieldSpelling, TraceJudgement, TraceOutcome};
 use options::{FieldArgs, ReportArgs};
 use std::ffi::OsString;
 

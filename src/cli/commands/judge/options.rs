@@ -1,8 +1,8 @@
 //! Options that `judge` shares with `drive` and the window.
 
+use crate::judge::FieldSpelling;
+use crate::session::saved::saving::in_shell_quotes;
 use clap::{Args, ValueHint};
-use granary::judge::FieldSpelling;
-use granary::session::saved::saving::in_shell_quotes;
 use std::ffi::OsString;
 
 /// How reports are printed.

@@ -4,8 +4,8 @@ use super::files::{JudgedTrace, command_line};
 use super::options::FieldArgs;
 use crate::cli::output::Output;
 use crate::cli::wrap::{padded, width_of};
-use granary::judge::{Note, TraceLine, TraceOutcome, TraceVerdict};
-use granary::tui::toolkit::wrap::wrap_hanging;
+use crate::judge::{Note, TraceLine, TraceOutcome, TraceVerdict};
+use crate::tui::toolkit::wrap::wrap_hanging;
 
 const COLUMNS: u16 = 100;
 /// How many other traces with the same cause are named.

@@ -6,13 +6,13 @@ use crate::cli::commands::window::screen::{open_screen, printing_theme};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::{STDIN, display_name};
+use crate::judge::TraceOutcome;
+use crate::judge::replay::TraceReplay;
+use crate::tui::frontends::terminal::run::ExitReason;
+use crate::tui::frontends::terminal::{self, trace};
+use crate::tui::frontends::trace::TraceWindow;
+use crate::tui::toolkit::theme::Palette;
 use anyhow::{Context, Result, anyhow, bail};
-use granary::judge::TraceOutcome;
-use granary::judge::replay::TraceReplay;
-use granary::tui::frontends::terminal::run::ExitReason;
-use granary::tui::frontends::terminal::{self, trace};
-use granary::tui::frontends::trace::TraceWindow;
-use granary::tui::toolkit::theme::Palette;
 use std::path::Path;
 
 /// Opens the trace that the options name, and returns the exit code. Returns `None` if the file is not a trace.

@@ -7,13 +7,13 @@ use super::question::{print_blank, print_choices, print_question};
 use super::state_table;
 use crate::cli::output::Output;
 use crate::cli::wrap::paragraph;
-use granary::cluster::{Cluster, ClusterView, NodeView};
-use granary::ids::NodeSet;
-use granary::play::pointing::{pointed_servers, without_pointing};
-use granary::play::statement::ANSWER_LETTERS;
-use granary::play::{Instruction, Play, Question};
-use granary::session::Simulation;
-use granary::session::simulation::OpenPlay;
+use crate::raft::ids::NodeSet;
+use crate::session::Simulation;
+use crate::session::simulation::OpenPlay;
+use crate::sim::cluster::{Cluster, ClusterView, NodeView};
+use crate::sim::play::pointing::{pointed_servers, without_pointing};
+use crate::sim::play::statement::ANSWER_LETTERS;
+use crate::sim::play::{Instruction, Play, Question};
 
 /// Whether a question cannot be answered without its choices.
 fn needs_choices(question: &Question) -> bool {

@@ -2,9 +2,9 @@
 
 use crate::cli::output::Output;
 use crate::cli::wrap::{HELP_COLUMNS, paragraph};
-use granary::play::Question;
-use granary::play::pointing::without_pointing;
-use granary::play::statement::ANSWER_LETTERS;
+use crate::sim::play::Question;
+use crate::sim::play::pointing::without_pointing;
+use crate::sim::play::statement::ANSWER_LETTERS;
 
 pub(super) fn print_question(number: usize, question: &Question, out: &mut Output) {
     out.line("");

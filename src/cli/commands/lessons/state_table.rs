@@ -1,12 +1,12 @@
 //! The table on a worksheet that shows each server's role, term, commit index and log.
 
 use crate::cli::wrap::{HELP_COLUMNS, padded, width_of};
-use granary::cluster::{ClusterView, NodeView};
-use granary::ids::{Index, NodeSet};
-use granary::log::Entry;
-use granary::log::wire::decode_command;
-use granary::play::condition::role_word;
-use granary::text::visible_bytes;
+use crate::raft::ids::{Index, NodeSet};
+use crate::raft::log::Entry;
+use crate::raft::log::wire::decode_command;
+use crate::raft::text::visible_bytes;
+use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::play::condition::role_word;
 
 const INDENT: &str = "     ";
 const COLUMN_GAP: &str = "  ";

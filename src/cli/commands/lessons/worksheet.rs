@@ -7,14 +7,14 @@ use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::wrap::{HELP_COLUMNS, padded, width_of};
+use crate::raft::ids::Index;
+use crate::session::Simulation;
+use crate::session::course::practice;
+use crate::session::saved::saving::shell_word;
+use crate::session::simulation::OpenPlay;
+use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::play::{Instruction, Play, Statement};
 use anyhow::{Result, bail};
-use granary::cluster::{ClusterView, NodeView};
-use granary::ids::Index;
-use granary::play::{Instruction, Play, Statement};
-use granary::session::Simulation;
-use granary::session::course::practice;
-use granary::session::saved::saving::shell_word;
-use granary::session::simulation::OpenPlay;
 
 /// Column widths for the current logs, and for each continuation that students fill in.
 const NOW_COLUMNS: usize = 26;

@@ -1,8 +1,8 @@
 //! Options of `run`. Clap prints the doc comments of the fields as help.
 
 use crate::cli::args::RulesOff;
+use crate::session::BUDGET;
 use clap::{Args, value_parser};
-use granary::session::BUDGET;
 use std::ffi::OsString;
 
 #[derive(Args, Debug)]
@@ -15,7 +15,7 @@ pub struct RunArgs {
     #[arg(long = "do", value_name = "STATEMENTS", conflicts_with = "files")]
     pub statements: Option<String>,
     /// Number of servers for --do
-    #[arg(short, long, value_name = "N", hide_short_help = true, conflicts_with = "files", value_parser = clap::value_parser!(u64).range(1..=granary::ids::NODES_MAX))]
+    #[arg(short, long, value_name = "N", hide_short_help = true, conflicts_with = "files", value_parser = clap::value_parser!(u64).range(1..=crate::raft::ids::NODES_MAX))]
     pub nodes: Option<u64>,
     /// Do only what Figure 2 of the Raft paper says
     ///

@@ -2,7 +2,7 @@
 
 use crate::cli::commands::wal::describe::LogJson;
 use crate::cli::json::{Pairs, records, serialize_pairs};
-use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term, Tick};
 
 records! {
     "mistake", "A file cannot be read, so nothing is run; line and column are null unless it has a syntax error.",

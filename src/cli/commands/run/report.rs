@@ -12,17 +12,17 @@ use crate::cli::commands::wal::describe::LogJson;
 use crate::cli::json::{Pairs, Record};
 use crate::cli::output::Output;
 use crate::cli::sources::LoadError;
-use granary::check::Violation;
-use granary::cluster::{ClusterEvent, ClusterView, NoEffect, NodeView};
-use granary::explain::lines::{json_line, trace_line};
-use granary::judge::TraceWriter;
-use granary::play::field::Field;
-use granary::play::field_value::process_word;
-use granary::play::pointing::without_pointing;
-use granary::play::state_line;
-use granary::play::statement::{Question, SourcePosition};
-use granary::session::{Failure, Observer, RequestLog, Verdict};
-use granary::text::{for_json, hex};
+use crate::judge::TraceWriter;
+use crate::raft::text::{for_json, hex};
+use crate::session::{Failure, Observer, RequestLog, Verdict};
+use crate::sim::check::Violation;
+use crate::sim::cluster::{ClusterEvent, ClusterView, NoEffect, NodeView};
+use crate::sim::explain::lines::{json_line, trace_line};
+use crate::sim::play::field::Field;
+use crate::sim::play::field_value::process_word;
+use crate::sim::play::pointing::without_pointing;
+use crate::sim::play::state_line;
+use crate::sim::play::statement::{Question, SourcePosition};
 use serde_json::Map;
 
 /// The warning for a play without expectations, such as a truncated file.

@@ -1,13 +1,13 @@
 //! Descriptions of single write-ahead log records, as text and as JSON fields, and hex dumps of other bytes.
 
 use crate::cli::json::{Pairs, serialize_pairs};
-use granary::command::Command;
-use granary::log::codec::DecodeError;
-use granary::log::wire::{SnapshotPoint, WalRecord, decode_command, members_of};
-use granary::log::{Entry, HardState, Members, Payload, RaftLog};
-use granary::node::event::words::{count, nodes};
-use granary::snapshot::Snapshot;
-use granary::text::{for_json, hex, hex_unless_text, short};
+use crate::raft::command::Command;
+use crate::raft::log::codec::DecodeError;
+use crate::raft::log::wire::{SnapshotPoint, WalRecord, decode_command, members_of};
+use crate::raft::log::{Entry, HardState, Members, Payload, RaftLog};
+use crate::raft::node::event::words::{count, nodes};
+use crate::raft::snapshot::Snapshot;
+use crate::raft::text::{for_json, hex, hex_unless_text, short};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::fmt::Write as _;

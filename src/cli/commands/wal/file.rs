@@ -2,9 +2,9 @@
 
 use crate::cli::os;
 use crate::cli::sources::{STDIN, display_name};
+use crate::raft::ids::Index;
+use crate::user_files::sync_if_supported;
 use anyhow::{Context, Result, bail};
-use granary::ids::Index;
-use granary::user_files::sync_if_supported;
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read, Write};

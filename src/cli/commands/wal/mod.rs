@@ -1,6 +1,6 @@
 //! The `wal` command: lists the frames of a write-ahead log, any damage, and the state that a restart would recover.
 //!
-//! The verdict comes from `granary::log::wal::recover`, which a starting server uses too. A server process also checks
+//! The verdict comes from `crate::raft::log::wal::recover`, which a starting server uses too. A server process also checks
 //! its log against the other files of its folder, and this command does not.
 
 pub mod describe;
@@ -10,19 +10,19 @@ use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::json::{Pairs, Record, records, serialize_pairs};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{STDIN, display_name};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::log::wal::{
+    CorruptionKind, Finding, HEADER, Recovery, Strictness, WalContents, WalCorruption, WalFrame,
+    frames, recover,
+};
+use crate::raft::log::wire::{SnapshotPoint, decode_record};
+use crate::raft::snapshot::{self, Snapshot};
+use crate::raft::text::visible;
+use crate::sim::play::LogLiteral;
 use clap::{Args, ValueHint};
 use describe::{
     Description, LogJson, describe_record, hard_state_text, hex_dump, hex_prefix, snapshot_summary,
 };
-use granary::ids::{Index, NodeId, Term};
-use granary::log::wal::{
-    CorruptionKind, Finding, HEADER, Recovery, Strictness, WalContents, WalCorruption, WalFrame,
-};
-use granary::log::wal::{frames, recover};
-use granary::log::wire::{SnapshotPoint, decode_record};
-use granary::play::LogLiteral;
-use granary::snapshot::{self, Snapshot};
-use granary::text::visible;
 use std::borrow::Cow;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;

@@ -3,12 +3,12 @@
 use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
 use crate::cli::commands::judge::options::TraceArgs;
 use crate::cli::values::{SpeedParser, memory, one_of, size};
+use crate::sim::cluster::Setup;
+use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS};
+use crate::tui::toolkit::terminal_info::ColorChoice;
+use crate::tui::toolkit::theme::Palette;
 use clap::builder::ArgPredicate;
 use clap::{Args, ValueHint, value_parser};
-use granary::cluster::Setup;
-use granary::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS};
-use granary::tui::toolkit::terminal_info::ColorChoice;
-use granary::tui::toolkit::theme::Palette;
 use std::ffi::OsString;
 use std::iter;
 use std::path::PathBuf;

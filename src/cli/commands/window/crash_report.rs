@@ -1,11 +1,11 @@
 //! The report after a panic: its message, the saved run, and a command that reproduces it.
 //!
-//! It goes to standard error after the terminal is restored. `granary::session::saved::saving` writes the play.
+//! It goes to standard error after the terminal is restored. `crate::session::saved::saving` writes the play.
 
 use crate::cli::output::print_error;
-use granary::session::Simulation;
-use granary::session::saved::saving::{crash_report, open_at_end};
-use granary::tui::frontends::terminal::{files, panics};
+use crate::session::Simulation;
+use crate::session::saved::saving::{crash_report, open_at_end};
+use crate::tui::frontends::terminal::{files, panics};
 
 /// The base name of the file in which the run is saved.
 const PLAY_NAME: &str = "granary-bug";

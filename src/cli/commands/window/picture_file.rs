@@ -2,10 +2,10 @@
 
 use crate::cli::output;
 use crate::cli::sources::{self, display_name};
+use crate::session::saved::saving::shell_word;
+use crate::tui::frontends::terminal::files;
+use crate::user_files;
 use anyhow::{Context, Result, ensure};
-use granary::session::saved::saving::shell_word;
-use granary::tui::frontends::terminal::files;
-use granary::user_files;
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;

@@ -2,14 +2,14 @@
 
 use crate::cli::os;
 use crate::cli::output::{self, Output};
-use granary::session::Simulation;
-use granary::session::course::practice::is_problem;
-use granary::session::saved::saving::{
+use crate::session::Simulation;
+use crate::session::course::practice::is_problem;
+use crate::session::saved::saving::{
     has_task, line_in_play, open_at_end, replay_lines, shell_word,
 };
-use granary::tui::frontends::terminal::screen;
-use granary::tui::frontends::terminal::session_files::RunFiles;
-use granary::tui::state::App;
+use crate::tui::frontends::terminal::screen;
+use crate::tui::frontends::terminal::session_files::RunFiles;
+use crate::tui::state::App;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 

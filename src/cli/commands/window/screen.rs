@@ -2,11 +2,11 @@
 
 use super::args::WindowArgs;
 use crate::cli::os;
+use crate::tui::frontends::terminal::screen::Screen;
+use crate::tui::state::preferences::Preferences;
+use crate::tui::toolkit::terminal_info::{ColorChoice, TerminalInfo};
+use crate::tui::toolkit::theme::{Palette, Theme};
 use anyhow::{Context, Result};
-use granary::tui::frontends::terminal::screen::Screen;
-use granary::tui::state::preferences::Preferences;
-use granary::tui::toolkit::terminal_info::{ColorChoice, TerminalInfo};
-use granary::tui::toolkit::theme::{Palette, Theme};
 use std::io::{self, IsTerminal};
 
 /// Takes over the terminal, with the colours and mouse mode that the options ask for.

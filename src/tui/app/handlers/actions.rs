@@ -32,7 +32,7 @@ pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other
 
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
-    pub fn act(&mut self, action: Action) {
+    pub(crate) fn act(&mut self, action: Action) {
         self.run_handler(|app| app.start_with_report(action, app.selected_message()));
     }
 
@@ -70,12 +70,12 @@ impl App {
         Ok(())
     }
 
-    pub fn pause_or_resume(&mut self) {
+    pub(crate) fn pause_or_resume(&mut self) {
         let is_paused = self.view().selected().is_paused();
         self.act_on_server(if is_paused { NodeAction::Resume } else { NodeAction::Pause });
     }
 
-    pub fn isolate_or_heal(&mut self) {
+    pub(crate) fn isolate_or_heal(&mut self) {
         self.ui.follows_leader = false;
         let node = self.ui.selected;
         let is_isolated = self.simulation.view().network().isolated().contains(node);
@@ -139,7 +139,7 @@ impl App {
     }
 
     /// Starts or pauses the clock. Shows a hint if nothing can happen: no leader, no timers and no messages.
-    pub fn run_or_pause(&mut self) {
+    pub(crate) fn run_or_pause(&mut self) {
         self.ui.alarm = None;
         self.ui.toggle_clock();
         let view = self.simulation.view();
@@ -223,7 +223,7 @@ impl App {
         self.view().selected_message().map(|flight| flight.number)
     }
 
-    pub fn change_speed(&mut self, faster: bool) {
+    pub(crate) fn change_speed(&mut self, faster: bool) {
         self.ui.alarm = None;
         self.ui.preferences.change_speed(faster);
         let label = self.ui.preferences.speed().label;
@@ -231,7 +231,7 @@ impl App {
     }
 
     /// Returns to the last question or task of a lesson, to the last edited state, or else to the start of the run.
-    pub fn start_over(&mut self) {
+    pub(crate) fn start_over(&mut self) {
         self.ui.alarm = None;
         let has_question = questions::back_to_question(self);
         if has_question {

@@ -9,7 +9,6 @@ use crate::tui::state::{App, Pane};
 
 impl App {
     /// Starts the clock, with random faults and requests. The error says why that is not possible now.
-    #[doc(hidden)]
     pub fn start_chaos(&mut self) -> Result<(), String> {
         plan::check_chaos(self)?;
         self.simulation.chaos = Some(Chaos::new(self.simulation.view()));

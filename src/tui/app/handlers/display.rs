@@ -56,7 +56,7 @@ impl App {
         });
     }
 
-    pub fn next_theme(&mut self) {
+    pub(crate) fn next_theme(&mut self) {
         let name = self.ui.preferences.next_theme();
         self.ui.say(format!("colours: {name}"));
     }

@@ -18,7 +18,7 @@ use crate::tui::view_model::{KeyResult, words};
 
 impl Subject {
     /// The answers for the current moment.
-    pub fn answers(&self, simulation: &Simulation) -> Vec<Answer> {
+    pub(crate) fn answers(&self, simulation: &Simulation) -> Vec<Answer> {
         match self {
             Self::About(node) => answers_about(simulation, *node),
             Self::Question(question) => vec![simulation.why(*question)],
@@ -161,7 +161,7 @@ impl App {
     }
 
     /// Ends a cause walk, and keeps the cursor on its row.
-    pub fn end_walk(&mut self) {
+    pub(crate) fn end_walk(&mut self) {
         let Some(walk) = self.ui.walk.take() else { return };
         let rows = self.rows_during_walk(&walk);
         let scroll = self.ui.pane_scroll_mut(Pane::Why);
@@ -174,7 +174,7 @@ impl App {
     }
 
     /// Selects the server, entry and message that the highlighted event mentions.
-    pub fn select_what_event_mentions(&mut self) {
+    pub(crate) fn select_what_event_mentions(&mut self) {
         let Some(event) = self.view().highlighted_event() else { return };
         let mentioned = mentions(event);
         let message_row = self

@@ -55,8 +55,7 @@ impl App {
     }
 
     /// Draws the logs of this moment as an SVG picture for a slide.
-    #[doc(hidden)]
-    pub fn into_slide(mut self, palette: Palette) -> String {
+    pub(crate) fn into_slide(mut self, palette: Palette) -> String {
         self.ui.preferences.theme.palette = palette;
         slide(&self.view()).to_svg(DefaultColors::of(palette))
     }
@@ -91,7 +90,7 @@ impl App {
 
     /// Asks the event loop to write the file named by `input`. An existing file is overwritten only if the user enters
     /// its name a second time.
-    pub fn save_as(&mut self, input: &str) -> Result<(), String> {
+    pub(crate) fn save_as(&mut self, input: &str) -> Result<(), String> {
         let name = file_name::parse(input, self.ui.preferences.home.as_deref())?;
         let (stem, _) = split_extension(&name);
         let text = if let Some(text) = self.render_for_extension(&name) {

@@ -44,7 +44,7 @@ impl App {
     }
 
     /// The lecture's minute at a time on the window's clock, and when the next minute starts.
-    pub fn minute_at(&self, now: u64) -> Option<(u64, u64)> {
+    pub(crate) fn minute_at(&self, now: u64) -> Option<(u64, u64)> {
         let (started_at, first_minute) = self.ui.lecture?;
         let elapsed_minutes = now.saturating_sub(started_at) / MICROS_PER_MINUTE;
         let next_minute_at = started_at + (elapsed_minutes + 1) * MICROS_PER_MINUTE;

@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 
 impl App {
     /// Applies a motion. In the Why pane, the other panes follow the cursor.
-    pub fn move_by(&mut self, motion: Motion) {
+    pub(crate) fn move_by(&mut self, motion: Motion) {
         self.move_cursor(motion);
         self.select_what_event_mentions();
         self.describe_selected_message();
@@ -189,7 +189,7 @@ impl App {
     }
 
     /// Focuses the next pane, or the previous one if `back`.
-    pub fn next_pane(&mut self, back: bool) {
+    pub(crate) fn next_pane(&mut self, back: bool) {
         let was_on_text = self.ui.is_on_text();
         self.ui.log_panes.close_answers();
         self.ui.focus_next_pane(&self.layout, back);

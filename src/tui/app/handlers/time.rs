@@ -7,7 +7,7 @@ use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
 use crate::tui::features::prompt::plan::{check_mark_name, unknown_moment};
 use crate::tui::features::{alarm, lesson};
-use crate::tui::parsers::moment::{self, Destination};
+use crate::tui::parsers::moment::Destination;
 use crate::tui::state::App;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::KeyResult;
@@ -62,7 +62,7 @@ impl App {
     }
 
     /// Starts a new branch here, so that later actions are not repeated.
-    pub fn fork(&mut self) {
+    pub(crate) fn fork(&mut self) {
         self.ui.alarm = None;
         let result = self.simulation.cut_off_rest();
         self.ui.say("what lay ahead will not be repeated: B shows it");
@@ -117,7 +117,7 @@ impl App {
     }
 
     /// Moves back or forward by a fraction of the whole run, for Left and Right in the Why pane.
-    pub fn scrub(&mut self, motion: Motion) {
+    pub(crate) fn scrub(&mut self, motion: Motion) {
         let now = self.simulation.view().now().0;
         let end = self.simulation.history().end_tick().0;
         let stride = (end / SCRUB_PRESSES).max(1);
@@ -129,14 +129,14 @@ impl App {
         }
     }
 
-    pub fn go_to_tick(&mut self, tick: Tick) {
+    pub(crate) fn go_to_tick(&mut self, tick: Tick) {
         self.ui.pause_clock();
         let result = self.simulation.go_to_tick(tick);
         self.report_travel(result);
     }
 
     /// Marks the current moment as the one to return to, and names it unless `name` is empty.
-    pub fn mark(&mut self, name: &str) -> Result<(), String> {
+    pub(crate) fn mark(&mut self, name: &str) -> Result<(), String> {
         let name = name.trim();
         check_mark_name(name)?;
         self.simulation.set_return_mark();
@@ -149,11 +149,6 @@ impl App {
             self.ui.say(format!("this moment is now called {name}: {key} or ' returns to it"));
         }
         Ok(())
-    }
-
-    /// Goes to a named moment, or to a tick.
-    pub fn go_to_named(&mut self, name: &str) -> Result<(), String> {
-        self.go_to_destination(&moment::parse(name, self.simulation.view().now(), None))
     }
 
     pub(super) fn go_to_destination(&mut self, destination: &Destination) -> Result<(), String> {
@@ -192,7 +187,7 @@ impl App {
     }
 
     /// Shows the error of a move in time, or else any violations that the move has come across.
-    pub fn report_travel(&mut self, result: Result<(), TravelError>) {
+    pub(crate) fn report_travel(&mut self, result: Result<(), TravelError>) {
         if let Err(error) = result {
             self.ui.pause_clock();
             self.ui.warn(error.to_string());

@@ -119,7 +119,7 @@ fn copy_remark(node: NodeView<'_>, index: Index) -> String {
 }
 
 /// Returns the details of the message under the Network pane's cursor.
-pub fn message(view: &View<'_>) -> Option<Sheet> {
+pub(crate) fn message(view: &View<'_>) -> Option<Sheet> {
     match view.selected_message() {
         Some(flight) => Some(in_flight_sheet(view, flight)),
         None => view.selected_loss().map(|lost| lost_message_sheet(view, lost)),
@@ -276,7 +276,7 @@ fn lost_message_sheet(view: &View<'_>, lost: &LostMessage) -> Sheet {
 }
 
 /// Returns the details of the key under the Store pane's cursor, with its value on each server.
-pub fn binding(view: &View<'_>) -> Option<Sheet> {
+pub(crate) fn binding(view: &View<'_>) -> Option<Sheet> {
     let keys = Keys::of(view)?;
     let key = keys.in_row(view.ui.pane_cursor(Pane::Store, keys.count()))?;
     let store_entry = keys.owner.store().get(key);
@@ -309,7 +309,7 @@ pub fn binding(view: &View<'_>) -> Option<Sheet> {
 }
 
 /// Returns the details of the event under the Why pane's cursor.
-pub fn event(view: &View<'_>) -> Option<Sheet> {
+pub(crate) fn event(view: &View<'_>) -> Option<Sheet> {
     let event = view.selected_event()?;
     let explanation = view.simulation.explain(event);
     let mut sheet = Sheet::titled(format!("tick {}: {}", event.tick, explanation.sentence()));

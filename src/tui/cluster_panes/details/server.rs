@@ -56,7 +56,7 @@ pub(crate) fn sheet_within(view: &View<'_>, area: Option<Rect>) -> Sheet {
 }
 
 /// The server's status in a few words.
-pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
+pub(crate) fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     let term = node.hard_state().term;
     match view.server_status(node) {
         ServerStatus::Leader => format!("leader of term {term}"),

@@ -30,7 +30,6 @@ use super::details;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
 use crate::session::RequestRecord;
-use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::{Fact, Outcome, RequestId};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
@@ -42,7 +41,6 @@ use crate::tui::toolkit::{edges, logo};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, newest_or, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use servers::ServerColumns;
 pub(crate) use style::TableKind;
 use table::Table;
 use zoomed::ZoomedLogs;
@@ -264,17 +262,4 @@ fn draw_logo(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     logo::draw_name(theme.loud(), theme, area, buffer);
     Pen::on(buffer, area, logo::HEIGHT, theme).text(tagline, theme.label());
-}
-
-/// The column of the first entry, in a window that is too narrow for the variables of Figure 2.
-pub fn entries_from(has_timers: bool) -> u16 {
-    ServerColumns::with_timer(has_timers).width()
-}
-
-/// Draws a server's name, role and term, and its timer column.
-pub fn draw_server(view: &View<'_>, node: NodeView<'_>, has_timers: bool, pen: &mut Pen<'_>) {
-    let id = node.id();
-    let is_pointed_at = false;
-    servers::draw_name(view, &id.to_string(), view.is_selected(id), is_pointed_at, pen);
-    ServerColumns::with_timer(has_timers).draw(view, node, pen);
 }

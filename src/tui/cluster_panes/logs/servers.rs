@@ -27,10 +27,6 @@ pub(super) enum ServerColumns {
 }
 
 impl ServerColumns {
-    pub(super) fn with_timer(has_timers: bool) -> Self {
-        if has_timers { Self::Timer } else { Self::Term }
-    }
-
     /// The pane's width, including the gap after it.
     pub(super) fn width(self) -> u16 {
         match self {

@@ -92,7 +92,7 @@ fn reason_of(simulation: &Simulation, event: &ClusterEvent) -> Reason {
 }
 
 /// Explains a violation: the rules that would have prevented it, and the event that caused it with its chain of causes.
-pub fn about_violation(view: &View<'_>, violation: &Violation) -> Answer {
+pub(crate) fn about_violation(view: &View<'_>, violation: &Violation) -> Answer {
     let mut reasons = vec![Reason::plain(violation.sentence())];
     for rule in violation.broken_rules() {
         reasons.push(Reason::plain(format!("{rule} says: {}", rule.row().sentence)));
@@ -105,7 +105,7 @@ pub fn about_violation(view: &View<'_>, violation: &Violation) -> Answer {
 }
 
 /// Describes the root of a chain of causes.
-pub fn origin(simulation: &Simulation, event: &ClusterEvent) -> String {
+pub(crate) fn origin(simulation: &Simulation, event: &ClusterEvent) -> String {
     match event.cause {
         Cause::Hand | Cause::Tick | Cause::Request(_) => simulation.cause_in_words(event),
         Cause::Message(_) | Cause::Sync(_) => "its cause is too far back to look up".to_owned(),
@@ -509,7 +509,7 @@ fn first_recent_event(view: &View<'_>) -> EventId {
 }
 
 /// Whether a row contains this text, either as drawn or in the explanation of one of its events.
-pub fn has(view: &View<'_>, row: &FeedRow, text: &str) -> bool {
+pub(crate) fn has(view: &View<'_>, row: &FeedRow, text: &str) -> bool {
     let step = events_of(view, row);
     if !step.is_empty()
         && contains_ignoring_case(&StepWords::of(view, row, &step, u16::MAX).what, text)

@@ -126,7 +126,7 @@ pub(crate) fn stop_analysis(app: &mut App) -> bool {
 }
 
 /// Shows the answers about the logs with which the current run starts.
-pub fn show(app: &mut App, answers: Answers) {
+pub(crate) fn show(app: &mut App, answers: Answers) {
     app.pending_logs = None;
     app.simulation.own_logs = Some(answers.logs().clone());
     clear_preset_warning(app);

@@ -1,7 +1,7 @@
 //! "What if" questions about logs. The [`editor`] changes the state on screen, and [`answers`] says what follows from it.
 
 pub(crate) mod answer_keys;
-pub mod answers;
+pub(crate) mod answers;
 pub(crate) mod draw;
 pub(crate) mod editor;
 pub(crate) mod keys;

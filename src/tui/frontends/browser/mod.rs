@@ -147,7 +147,6 @@ impl<P: WebPage> Window<Browser<P>> {
     }
 
     /// Redraws this window after the trace window has used the page. Returns the same as [`Self::take_turn`].
-    #[doc(hidden)]
     pub fn show_again(&mut self) -> Option<u64> {
         self.device.screen.invalidate();
         self.device.key_capture = None;

@@ -12,13 +12,13 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 /// The exit code after a panic.
-pub const EXIT_CODE: u8 = 101;
+pub(crate) const EXIT_CODE: u8 = 101;
 
 /// The panic message, until it is printed.
 static MESSAGE: Mutex<Option<String>> = Mutex::new(None);
 
 /// Makes a panic restore the terminal before printing. Call this before [`guard::Guard::open`].
-pub fn install_panic_hook() {
+pub(crate) fn install_panic_hook() {
     std::panic::set_hook(Box::new(|panic| {
         let message = format!("granary-tui: this is a bug: {}\n", describe(panic));
         *MESSAGE.lock().unwrap_or_else(PoisonError::into_inner) = Some(message);
@@ -30,7 +30,7 @@ pub fn install_panic_hook() {
 }
 
 /// Prints the stored panic message, if it has not been printed yet. The terminal must be restored first.
-pub fn print_pending_panic() {
+pub(crate) fn print_pending_panic() {
     let message = MESSAGE.lock().unwrap_or_else(PoisonError::into_inner).take();
     if let Some(message) = message {
         // If this fails because the terminal is gone, there is nowhere to report to.

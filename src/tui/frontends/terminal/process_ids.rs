@@ -4,15 +4,15 @@ use std::fmt::Display;
 use std::fs;
 
 #[derive(Clone, Copy, Debug)]
-pub struct ProcessIds {
-    pub parent: u32,
-    pub group: u32,
-    pub session: u32,
+pub(crate) struct ProcessIds {
+    pub(crate) parent: u32,
+    pub(crate) group: u32,
+    pub(crate) session: u32,
 }
 
 impl ProcessIds {
     /// `process` is an id, or `self`. Returns `None` if the process is gone, or the system has no `/proc`.
-    pub fn read(process: impl Display) -> Option<Self> {
+    pub(crate) fn read(process: impl Display) -> Option<Self> {
         let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
         // The ids come after the name in parentheses and the state.
         let (_, after_name) = stat.rsplit_once(')')?;

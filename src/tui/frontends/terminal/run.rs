@@ -24,7 +24,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Once;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ExitReason {
+pub(crate) enum ExitReason {
     Quit,
     Ended(Termination),
 }
@@ -40,16 +40,16 @@ struct Terminal<'a> {
 }
 
 /// The files that a window works with.
-pub struct WindowFiles<'a> {
+pub(crate) struct WindowFiles<'a> {
     /// The session files, in which runs are saved.
-    pub run_files: &'a mut RunFiles,
-    pub course: &'a CourseFile,
+    pub(crate) run_files: &'a mut RunFiles,
+    pub(crate) course: &'a CourseFile,
     /// Opens a play or a saved run from a file.
-    pub open: &'a dyn Fn(&str) -> Result<Simulation, String>,
+    pub(crate) open: &'a dyn Fn(&str) -> Result<Simulation, String>,
 }
 
 /// Fetches the new activity of server processes, or says why they can no longer be followed.
-pub type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
+pub(crate) type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
 
 /// Polling interval for server processes, in microseconds.
 const POLL_INTERVAL: u64 = 100_000;
@@ -60,7 +60,7 @@ const SLOW_LINK_RATE: u64 = 22_000;
 
 /// Runs an app until the user quits, or a signal, a hang-up or a panic ends it. Saves the run as it goes. Restores the
 /// terminal, and returns the app in its final state.
-pub fn run(
+pub(crate) fn run(
     app: App,
     screen: Screen,
     files: WindowFiles<'_>,

@@ -9,7 +9,7 @@ use crate::tui::toolkit::pace::{FRAME_MIN, TickPacer};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Shows a trace until the user quits, or a signal, a hang-up or a panic ends it. Then restores the terminal.
-pub fn run(mut window: TraceWindow, mut screen: Screen) -> ExitReason {
+pub(crate) fn run(mut window: TraceWindow, mut screen: Screen) -> ExitReason {
     match catch_unwind(AssertUnwindSafe(|| event_loop(&mut window, &mut screen))) {
         Ok(Ok(())) => ExitReason::Quit,
         Ok(Err(termination)) => ExitReason::Ended(termination),

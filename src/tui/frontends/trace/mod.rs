@@ -116,7 +116,7 @@ impl TraceWindow {
     }
 
     /// Goes to the moment before a line of the current step's file.
-    pub fn go_before_line(&mut self, number: u32) {
+    pub(crate) fn go_before_line(&mut self, number: u32) {
         let file = self.last_step().map_or(0, |step| step.line.file);
         let is_at_or_after_line =
             |step: &TraceStep| step.line.file == file && step.line.number >= number;
@@ -126,19 +126,19 @@ impl TraceWindow {
     }
 
     /// The playback speed, or `None` while paused.
-    pub fn speed(&self) -> Option<Speed> {
+    pub(crate) fn speed(&self) -> Option<Speed> {
         if self.is_running { Some(SPEEDS[self.speed_index]) } else { None }
     }
 
     /// Chooses a speed by its label. An unknown label changes nothing.
-    pub fn set_speed(&mut self, label: &str) {
+    pub(crate) fn set_speed(&mut self, label: &str) {
         if let Some(index) = SPEEDS.iter().position(|speed| speed.label == label) {
             self.speed_index = index;
         }
     }
 
     /// Advances by this many steps, and pauses at the end of the trace.
-    pub fn run(&mut self, steps: u64) {
+    pub(crate) fn run(&mut self, steps: u64) {
         self.go_to(self.steps_done.saturating_add(usize::try_from(steps).unwrap_or(usize::MAX)));
         if self.steps_done == self.replay.steps.len() {
             self.is_running = false;
@@ -146,7 +146,7 @@ impl TraceWindow {
     }
 
     /// Shows a text in the footer until the next key.
-    pub fn say(&mut self, text: &str) {
+    pub(crate) fn say(&mut self, text: &str) {
         self.status = Some(text.to_owned());
     }
 

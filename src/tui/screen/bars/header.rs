@@ -184,7 +184,7 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
 }
 
 /// Shows the minimum window size, in the longest wording that fits.
-pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (width, height) = SIZE_MIN;
     let texts = [
         format!("granary needs {width}x{height}, this window has {}x{}", area.width, area.height),

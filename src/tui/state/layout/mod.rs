@@ -285,12 +285,12 @@ impl Layout {
 }
 
 /// A pane's area without its heading.
-pub fn below_heading(area: Rect) -> Rect {
+pub(crate) fn below_heading(area: Rect) -> Rect {
     split_top(area, 1).1
 }
 
 /// Splits an area into its first rows and the rest.
-pub fn split_top(area: Rect, lines: u16) -> (Rect, Rect) {
+pub(crate) fn split_top(area: Rect, lines: u16) -> (Rect, Rect) {
     let lines = lines.min(area.height);
     let below = Rect { y: area.y + lines, height: area.height - lines, ..area };
     (Rect { height: lines, ..area }, below)
@@ -302,7 +302,7 @@ fn split_bottom(area: Rect, lines: u16) -> (Rect, Rect) {
 }
 
 /// Splits an area into its first columns and the rest.
-pub fn split_left(area: Rect, columns: u16) -> (Rect, Rect) {
+pub(crate) fn split_left(area: Rect, columns: u16) -> (Rect, Rect) {
     let columns = columns.min(area.width);
     let right = Rect { x: area.x + columns, width: area.width - columns, ..area };
     (Rect { width: columns, ..area }, right)

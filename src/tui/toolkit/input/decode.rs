@@ -114,7 +114,7 @@ impl Decoder {
     }
 
     /// Whether a paste or a control string is waiting for its terminator.
-    pub fn awaits_end_mark(&self) -> bool {
+    pub(crate) fn awaits_end_mark(&self) -> bool {
         match &self.state {
             State::Paste { .. } => true,
             State::ControlString { text, .. } => !text.is_empty(),

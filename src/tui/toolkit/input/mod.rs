@@ -84,7 +84,7 @@ impl Key {
     }
 
     /// Whether this is a character without Ctrl or Alt.
-    pub const fn types(self) -> bool {
+    pub(crate) const fn types(self) -> bool {
         matches!(self, Self { code: KeyCode::Char(_), ctrl: false, alt: false })
     }
 

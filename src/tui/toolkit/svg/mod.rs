@@ -35,8 +35,8 @@ pub struct DefaultColors {
     pub ground: &'static str,
 }
 
-pub const DARK: DefaultColors = DefaultColors { ink: "#d6d6d6", ground: "#121216" };
-pub const LIGHT: DefaultColors = DefaultColors { ink: "#1c1c1c", ground: "#ffffff" };
+pub(crate) const DARK: DefaultColors = DefaultColors { ink: "#d6d6d6", ground: "#121216" };
+pub(crate) const LIGHT: DefaultColors = DefaultColors { ink: "#1c1c1c", ground: "#ffffff" };
 
 /// RGB values of the sixteen ANSI colours in exports.
 pub(crate) const ANSI_COLORS: [u32; 16] = [

@@ -21,13 +21,13 @@ use strum::VariantArray;
 
 pub(crate) use binding_id::BindingId;
 
-pub type KeyHandler = fn(&mut App);
+pub(crate) type KeyHandler = fn(&mut App);
 
 /// How a key interacts with two things that may be in progress: a cause walk, and a play's animation to its next text.
 ///
 /// In a cause walk, the user steps from an event to its cause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum KeyKind {
+pub(crate) enum KeyKind {
     /// Ends a cause walk. Finishes the animation first.
     Usual,
     /// Like `Usual`, but keeps the walk.
@@ -56,28 +56,28 @@ pub struct KeyBinding {
     pub label: Label,
     /// The description for the help.
     pub sentence: &'static str,
-    pub in_browser: InBrowser,
+    pub(crate) in_browser: InBrowser,
     /// The equivalent statement at the prompt, or several with commas between them. Empty if there is none.
-    pub verb: &'static str,
+    pub(crate) verb: &'static str,
     /// The help heading that lists the keys.
     pub group: KeyGroup,
     /// The modes in which the binding applies.
     pub modes: &'static [Mode],
     /// Returns why the keys are unavailable now, or `None` if they are available.
-    pub refusal: fn(&View<'_>) -> Option<&'static str>,
+    pub(crate) refusal: fn(&View<'_>) -> Option<&'static str>,
     /// Whether the row gets its keys now, even if a higher mode binds them too.
     pub(crate) has_priority: fn(&View<'_>) -> bool,
     /// Priority in the footer: 1 is the highest, and 0 hides the row.
-    pub rank: u8,
+    pub(crate) rank: u8,
     /// Whether the footer adds this hint to its fixed ones. Needs a `rank`, and must not depend on the cluster, or the
     /// footer would flicker. In lessons and overlays, `footer::ranking` decides instead.
     pub(crate) is_urgent: fn(&View<'_>) -> bool,
-    pub kind: KeyKind,
+    pub(crate) kind: KeyKind,
 }
 
 /// What a row's keys do in a web page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum InBrowser {
+pub(crate) enum InBrowser {
     Same,
     /// Something else, which this text describes.
     Described(&'static str),
@@ -184,17 +184,16 @@ impl KeyBinding {
     }
 
     /// The handler of this key, if it belongs to the row.
-    pub fn does(&self, key: Key) -> Option<KeyHandler> {
+    pub(crate) fn does(&self, key: Key) -> Option<KeyHandler> {
         self.keys.iter().find(|(bound_key, _)| *bound_key == key).map(|(_, handler)| *handler)
     }
 
     /// Whether the row's keys do something now.
-    pub fn is_available(&self, view: &View<'_>) -> bool {
+    pub(crate) fn is_available(&self, view: &View<'_>) -> bool {
         self.is_in_mode(view) && (self.refusal)(view).is_none()
     }
 
     /// Whether the help and the manual list the row. Some rows exist only to block a key's usual meaning.
-    #[doc(hidden)]
     pub fn is_listed(&self) -> bool {
         !matches!(self.modes, [Mode::Answered | Mode::Unanswered])
     }
@@ -218,7 +217,7 @@ impl KeyBinding {
 }
 
 /// A row, and the handler of one of its keys.
-pub type ResolvedKey = (&'static KeyBinding, KeyHandler);
+pub(crate) type ResolvedKey = (&'static KeyBinding, KeyHandler);
 
 /// All bindings, with an index. A [`View`] carries it, so drawing need not name the table of handlers.
 pub(crate) struct Keymap {
@@ -324,7 +323,7 @@ pub(crate) fn refusal_text(reason: &str, selected: NodeId) -> String {
 }
 
 /// Whether a key acts on the selected message.
-pub fn needs_message(key: Key, view: &View<'_>) -> bool {
+pub(crate) fn needs_message(key: Key, view: &View<'_>) -> bool {
     topmost_binding(key, view).is_some_and(|(row, _)| row.group == KeyGroup::Messages)
 }
 

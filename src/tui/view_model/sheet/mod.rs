@@ -197,12 +197,12 @@ impl Sheet {
     }
 
     /// Whether this row is a heading in a selectable list.
-    pub fn is_heading(&self, row: usize) -> bool {
+    pub(crate) fn is_heading(&self, row: usize) -> bool {
         self.is_list() && matches!(self.rows.get(row), Some(SheetRow::Group(_)))
     }
 
     /// The extent for scrolling.
-    pub fn extent(&self, theme: &Theme, inner: Rect) -> Extent {
+    pub(crate) fn extent(&self, theme: &Theme, inner: Rect) -> Extent {
         let count = lines(self, theme, inner).len();
         let page = usize::from(inner.height.saturating_sub(self.description_height(inner)));
         if self.is_list() {
@@ -214,7 +214,7 @@ impl Sheet {
     }
 
     /// The searchable text of each row, in a selectable list. Empty for headings.
-    pub fn texts(self) -> Option<Vec<String>> {
+    pub(crate) fn texts(self) -> Option<Vec<String>> {
         if !self.is_list() {
             return None;
         }
@@ -236,7 +236,7 @@ impl Sheet {
     }
 
     /// The key that is shown at a cell, such as an answer's letter.
-    pub fn key_at(&self, view: &View<'_>, inner: Rect, position: Position) -> Option<Key> {
+    pub(crate) fn key_at(&self, view: &View<'_>, inner: Rect, position: Position) -> Option<Key> {
         let (_, row) = self.visible_rows(view, inner).find(|(y, _)| *y == position.y)?;
         match *row {
             SheetRow::Choice { letter, .. } => Some(Key::char(letter)),

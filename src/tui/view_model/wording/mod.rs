@@ -3,4 +3,4 @@
 pub(crate) mod rpc_lines;
 pub(crate) mod shorten;
 pub mod step_words;
-pub mod words;
+pub(crate) mod words;

@@ -29,7 +29,7 @@ use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
-pub(crate) use crate::sim::explain::wording::names::{as_noun, clipped, payload_in_brief, value};
+pub(crate) use crate::sim::explain::wording::names::{as_noun, clipped, payload_in_brief};
 
 /// The most columns of a request in a list.
 pub(crate) const REQUEST_WIDTH_MAX: u16 = 80;
@@ -368,13 +368,13 @@ fn needs_text(view: &View<'_>, tally: Tally) -> String {
 }
 
 /// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.
-pub fn stale_badge(theme: &Theme, term: Term, text: String) -> Line<'static> {
+pub(crate) fn stale_badge(theme: &Theme, term: Term, text: String) -> Line<'static> {
     let sign = Span::styled(format!(" {} ", theme.signs.stale), theme.solid(term));
     Line::from(vec![sign, Span::styled(text, theme.tint(term).bold())])
 }
 
 /// `12│345` or, with more than nine servers, the group sizes: `3+7`.
-pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
+pub(crate) fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let has_long_ids = groups.iter().flat_map(|group| group.iter()).any(|node| node.0 > 9);
     if has_long_ids {
         // The plus keeps the sizes from looking like server numbers.
@@ -416,7 +416,7 @@ pub(crate) fn group_servers<T: PartialEq>(
 }
 
 /// What a rule protects: an invariant, or a liveness goal.
-pub fn guarded(rule: &Rule) -> String {
+pub(crate) fn guarded(rule: &Rule) -> String {
     let sentence = if let Some(goal) = LivenessGoal::named(rule.protects) {
         goal.row().sentence
     } else if let Some(invariant) = Invariant::named(rule.protects) {

@@ -15,7 +15,7 @@ pub(super) use system::{
 pub(super) use system::{
     CANNOT_SUSPEND, background_command, copy_to_desktop, exit_now, notices, reraise,
 };
-pub use system::{SIGHUP, has_a_shell_that_waits, stop_the_job};
+pub(crate) use system::{SIGHUP, has_a_shell_that_waits, stop_the_job};
 
 // Files.
 pub(super) use system::{

@@ -25,7 +25,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
-pub use signal_hook::consts::SIGHUP;
+pub(crate) use signal_hook::consts::SIGHUP;
 pub(crate) use signal_hook::low_level::exit as exit_now;
 
 pub(crate) type Input = File;
@@ -210,7 +210,7 @@ pub(crate) fn notices(
 
 /// Stops the whole process group until it is continued. If a script started the program, the shell regains control only
 /// once the script has stopped too. Returns at once if the group cannot be stopped.
-pub fn stop_the_job() {
+pub(crate) fn stop_the_job() {
     // SIGSTOP, because this program catches SIGTSTP.
     let _ = kill_current_process_group(Signal::STOP);
 }
@@ -219,7 +219,7 @@ pub fn stop_the_job() {
 ///
 /// This is the kernel's test for an orphaned process group: is there a parent in the same session, but in another group? If
 /// that cannot be determined, the answer is yes.
-pub fn has_a_shell_that_waits() -> bool {
+pub(crate) fn has_a_shell_that_waits() -> bool {
     let Some(this_process) = ProcessIds::read("self") else {
         // Without `/proc`, as on macOS, only one case is certain: a session's leader has no parent in its session.
         return getsid(None) != Ok(getpid());

@@ -21,7 +21,7 @@ pub(crate) use input as reopen_input;
 pub(crate) use std::process::exit as exit_now;
 
 /// Windows has no signals. These constants give the same exit codes as on Unix.
-pub const SIGHUP: i32 = 1;
+pub(crate) const SIGHUP: i32 = 1;
 const SIGINT: i32 = 2;
 
 pub(crate) const HOME: &str = "LOCALAPPDATA";
@@ -212,11 +212,11 @@ fn notify(notice: Notice) {
 pub(crate) fn reraise(_signal: i32) {}
 
 /// Windows has no job control.
-pub fn has_a_shell_that_waits() -> bool {
+pub(crate) fn has_a_shell_that_waits() -> bool {
     false
 }
 
-pub fn stop_the_job() {}
+pub(crate) fn stop_the_job() {}
 
 pub(crate) fn background_command(program: &str) -> Command {
     Command::new(program)

@@ -170,7 +170,7 @@ pub(crate) fn is_deletion(view: &View<'_>, event: &ClusterEvent) -> bool {
 }
 
 /// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
-pub fn is_turning_point(event: &ClusterEvent) -> bool {
+pub(crate) fn is_turning_point(event: &ClusterEvent) -> bool {
     event.fact.is_crash()
         || matches!(
             event.fact,
