@@ -76,9 +76,9 @@ pub enum Claim {
     Timer(NodeId, TimerStatus),
     /// The number of requests that wait at a server.
     Waiting(NodeId, usize),
-    /// The reference server, the servers whose stores differ from the reference, the first differing keys, and whether
-    /// more keys differ.
-    StoresDiffer(NodeId, NodeSet, Vec<Vec<u8>>, bool),
+    /// The compared servers, the reference server, those whose stores differ from the reference, the first differing
+    /// keys, and whether more keys differ.
+    StoresDiffer(NodeSet, NodeId, NodeSet, Vec<Vec<u8>>, bool),
     /// A leader that hears nothing more steps down after this many ticks of its own clock.
     StepsDown(NodeId, u64),
     /// A message is delivered within this many ticks, unless the user intervenes.

@@ -5,7 +5,7 @@
 
 use super::claim::Claim;
 use super::reach::{Obstacle, Reach};
-use super::stores::StoreComparison;
+use super::stores::{StoreComparison, live_servers};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, LogPosition, Members};
 use crate::raft::node::event::words::entries;
@@ -147,11 +147,22 @@ impl<'a> Facts<'a> {
 
     /// Compares the stores, listing up to `keys_max` differing keys.
     pub fn stores(&self, keys_max: usize) -> StoreComparison<'a> {
-        let stores = StoreComparison::of(self.view, keys_max);
+        self.stores_among(live_servers(self.view), keys_max)
+    }
+
+    /// Like [`Self::stores`], for some of the live servers.
+    pub(crate) fn stores_among(&self, compared: NodeSet, keys_max: usize) -> StoreComparison<'a> {
+        let stores = StoreComparison::among(self.view, compared, keys_max);
         if let Some(reference) = stores.reference {
             self.claim(|| {
                 let keys = stores.keys.iter().map(|key| key.to_vec()).collect();
-                Claim::StoresDiffer(reference.id(), stores.differing, keys, stores.has_more)
+                Claim::StoresDiffer(
+                    compared,
+                    reference.id(),
+                    stores.differing,
+                    keys,
+                    stores.has_more,
+                )
             });
         }
         stores

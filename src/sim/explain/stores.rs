@@ -18,10 +18,19 @@ pub struct StoreComparison<'a> {
     pub has_more: bool,
 }
 
+pub(super) fn live_servers(view: ClusterView<'_>) -> NodeSet {
+    view.nodes().filter(|node| node.is_up()).map(NodeView::id).collect()
+}
+
 impl<'a> StoreComparison<'a> {
     /// Compares the stores, and lists up to `keys_max` keys. Stores that agree cost one comparison of hashes.
     pub fn of(view: ClusterView<'a>, keys_max: usize) -> Self {
-        let live_nodes = || view.nodes().filter(|node| node.is_up());
+        Self::among(view, live_servers(view), keys_max)
+    }
+
+    /// Like [`Self::of`], for some of the live servers.
+    pub(super) fn among(view: ClusterView<'a>, servers: NodeSet, keys_max: usize) -> Self {
+        let live_nodes = || view.nodes().filter(|node| servers.contains(node.id()));
         let Some(reference) = live_nodes().min_by_key(|node| Reverse(node.applied_index())) else {
             return Self {
                 reference: None,

@@ -8,8 +8,8 @@ use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::conflict::partition_index;
+use crate::sim::explain::stores::StoreComparison;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// The most characters that are shown of a value.
 const VALUE_CHARS_MAX: usize = 60;
@@ -81,10 +81,11 @@ pub(crate) fn compared_servers<'a>(view: &View<'a>) -> impl Iterator<Item = Node
 
 /// The compared servers whose stores differ from that of the [`reference_server`].
 pub(crate) fn differing_servers(view: &View<'_>) -> NodeSet {
-    let reference = reference_server(view);
-    let differs =
-        |node: &NodeView<'_>| reference.is_some_and(|it| !node.store().agrees_with(it.store()));
-    compared_servers(view).filter(differs).map(NodeView::id).collect()
+    comparison(view, 0).differing
+}
+
+fn comparison<'a>(view: &View<'a>, keys_max: usize) -> StoreComparison<'a> {
+    view.facts.stores_among(compared_servers(view).map(NodeView::id).collect(), keys_max)
 }
 
 /// The keys of all compared servers, in alphabetical order.
@@ -101,15 +102,10 @@ pub struct Keys<'a> {
 impl<'a> Keys<'a> {
     /// The current keys. `None` if there is no store to show.
     pub fn of(view: &View<'a>) -> Option<Self> {
-        let reference = reference_server(view)?;
-        // Followers usually lag by the same entries, so each distinct store is compared once.
-        let mut hashes = BTreeSet::from([reference.store().hash()]);
-        let stores =
-            compared_servers(view).map(NodeView::store).filter(|it| hashes.insert(it.hash()));
-        let differing: BTreeSet<_> = stores
-            .flat_map(|it| it.differing_keys(reference.store(), DIFFERING_KEYS_MAX + 1))
-            .collect();
-        if differing.len() > DIFFERING_KEYS_MAX {
+        let StoreComparison { reference, keys: differing, has_more, .. } =
+            comparison(view, DIFFERING_KEYS_MAX);
+        let reference = reference?;
+        if has_more {
             // The keys cannot be merged, so list those of the most complete store.
             return Some(Self { owner: reference, differing: None, missing: Vec::new() });
         }
@@ -119,7 +115,7 @@ impl<'a> Keys<'a> {
         let owner = owners.find(is_compared).unwrap_or(reference);
         let missing =
             differing.iter().copied().filter(|key| owner.store().get(key).is_none()).collect();
-        Some(Self { owner, differing: Some(Vec::from_iter(differing)), missing })
+        Some(Self { owner, differing: Some(differing), missing })
     }
 
     pub fn count(&self) -> usize {

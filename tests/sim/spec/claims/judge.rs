@@ -141,8 +141,8 @@ impl Judge<'_> {
             Claim::Waiting(node, count) => {
                 check_equal(count, &truth.waiting.values().filter(|at| **at == node.0).count())
             }
-            Claim::StoresDiffer(reference, differing, keys, has_more) => {
-                self.stores(*reference, *differing, keys, *has_more)
+            Claim::StoresDiffer(compared, reference, differing, keys, has_more) => {
+                self.stores(*compared, *reference, *differing, keys, *has_more)
             }
             Claim::StepsDown(leader, after) => predictions::steps_down(run, *leader, *after),
             Claim::Arrives(message, after) => predictions::arrives(run, *message, *after),
@@ -375,14 +375,19 @@ impl Judge<'_> {
 
     fn stores(
         &self,
+        compared: NodeSet,
         reference: NodeId,
         differing: NodeSet,
         keys: &[Vec<u8>],
         has_more: bool,
     ) -> Judgement {
         let (truth, reference) = (self.truth, &self.truth.server(reference).store);
-        check_equal(&ids(differing), &truth.servers_where(|s| s.up && s.store != *reference))?;
-        let stores = || truth.spec.servers.values().filter(|s| s.up).map(|s| &s.store);
+        let compared = ids(compared);
+        check_equal(&compared, &truth.servers_where(|s| s.up && compared.contains(&s.id)))?;
+        let differs = truth.servers_where(|s| compared.contains(&s.id) && s.store != *reference);
+        check_equal(&ids(differing), &differs)?;
+        let stores =
+            || truth.spec.servers.values().filter(|s| compared.contains(&s.id)).map(|s| &s.store);
         let all = stores().flat_map(|store| store.keys());
         let all: BTreeSet<_> =
             all.filter(|key| stores().any(|it| it.get(*key) != reference.get(*key))).collect();

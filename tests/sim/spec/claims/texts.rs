@@ -23,7 +23,7 @@ const PHRASES: &[Backing] = &[
     ("Committing it takes", |it| matches!(it, Claim::CommitsWith { .. })),
     (
         "the same everywhere",
-        |it| matches!(it, Claim::StoresDiffer(_, differing, ..) if differing.is_empty()),
+        |it| matches!(it, Claim::StoresDiffer(_, _, differing, ..) if differing.is_empty()),
     ),
     ("already in force", |it| matches!(it, Claim::InForce(.., true))),
     ("not in force yet", |it| matches!(it, Claim::InForce(.., false))),
