@@ -2,7 +2,6 @@
 
 use super::why::facts_of;
 use super::{OpenPlay, Simulation, reloading};
-use crate::raft::node::rules::PresetRoles;
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{Action, ClusterView, Setup};
 use crate::sim::explain::logs::{Analysis, Answers, GivenEntry, Logs, RunFacts};
@@ -95,7 +94,7 @@ pub(crate) fn current_setup(view: ClusterView<'_>) -> Setup {
     Setup {
         network: view.network().settings(),
         sync_ticks: view.sync_ticks(),
-        rules: view.rules().with_preset_roles(PresetRoles::default()),
+        rules: view.rules(),
         presets: Vec::new(),
         ..view.setup().clone()
     }

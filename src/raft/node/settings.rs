@@ -3,6 +3,8 @@
 use std::ops::RangeInclusive;
 
 /// A node's tunable parameters.
+///
+/// Later releases may add fields, so build it with `..NodeSettings::default()`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct NodeSettings {
     /// The range of election timeouts. With `None`, no election timer runs unless a timeout is forced.

@@ -203,7 +203,7 @@ impl Simulation {
     /// The consequences of a statement: a copy carries it out, and then runs for [`WHAT_IF_TICKS`] ticks.
     pub fn what_if(&self, statement: &Statement) -> Answer {
         let text = statement_text(statement);
-        let mut answer = Answer { question: format!("what if: {text}?"), ..Answer::default() };
+        let mut answer = Answer::description(format!("what if: {text}?"));
         let mut copy = self.trial_copy();
         let mut buffer = EventBuffer::default();
         let run_ticks = Statement::from(Instruction::act(Action::Tick(WHAT_IF_TICKS)));

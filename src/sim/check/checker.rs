@@ -15,9 +15,9 @@ use super::invariants::Invariant;
 use super::logs::END_OF_LOG;
 use super::node_model::{KnownHashes, NodeModel, last_common_index};
 use super::violation::{DiskLosses, Violation, describe_log};
+use super::violation::{StartDoubt, ViolationKind};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
-use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Event, Rules, SaveNumber};
 use crate::sim::cluster::event::{ClusterEvent, CrashKind, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
@@ -43,6 +43,7 @@ pub struct Checker {
     /// A rule counts as off if it was off at any time so far.
     rules: Rules,
     disk_losses: DiskLosses,
+    start_doubt: Option<StartDoubt>,
 }
 
 /// An event, and the cluster after its step.
@@ -64,6 +65,7 @@ impl Checker {
             let node = view.node(id).expect("the id comes from this view");
             NodeModel::new(node, view.setup().nodes, &mut chains)
         });
+        let has_presets = !view.setup().presets.is_empty() && !view.is_replay();
         let mut checker = Self {
             nodes,
             chains,
@@ -76,9 +78,8 @@ impl Checker {
             violations: Arc::default(),
             rules: view.rules(),
             disk_losses: DiskLosses::default(),
+            start_doubt: has_presets.then_some(StartDoubt::Unchecked),
         };
-        let has_presets = !view.setup().presets.is_empty() && !view.is_replay();
-        checker.rules.start_doubt = has_presets.then_some(StartDoubt::Unchecked);
         checker.presume_committed(view);
         for leader in view.setup().preset_leaders() {
             checker.nodes[leader.node].led_term = Some(leader.term);
@@ -247,12 +248,12 @@ impl Checker {
     }
 
     pub(crate) fn start_doubt(&self) -> Option<StartDoubt> {
-        self.rules.start_doubt
+        self.start_doubt
     }
 
     /// Records the result of checking the preset state.
     pub(crate) fn set_start_doubt(&mut self, doubt: Option<StartDoubt>) {
-        self.rules.start_doubt = doubt;
+        self.start_doubt = doubt;
     }
 
     /// The disk faults so far that lie outside Raft's fault model.
@@ -263,6 +264,16 @@ impl Checker {
     /// Records a violation, unless that invariant already has one. `problem` is a sentence about the event's node, without
     /// the subject and the full stop.
     pub(super) fn report(&mut self, cx: EventContext<'_>, invariant: Invariant, problem: String) {
+        self.report_kind(cx, invariant, ViolationKind::Other, problem);
+    }
+
+    pub(super) fn report_kind(
+        &mut self,
+        cx: EventContext<'_>,
+        invariant: Invariant,
+        kind: ViolationKind,
+        problem: String,
+    ) {
         if self.violation(invariant).is_some() {
             return;
         }
@@ -274,6 +285,8 @@ impl Checker {
             what: problem,
             rules: self.rules,
             outside: self.disk_losses,
+            kind,
+            start_doubt: self.start_doubt,
         };
         Arc::make_mut(&mut self.violations).push(violation);
     }

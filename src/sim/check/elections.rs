@@ -3,6 +3,7 @@
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::node_model::last_common_index;
+use super::violation::ViolationKind;
 use super::violation::describe_prefix;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
@@ -164,7 +165,7 @@ impl Checker {
         if votes.intersection(members.voters).len() < needed {
             let problem =
                 format!("leads term {term} with the votes of {votes}, but needs {needed}");
-            self.report(cx, Invariant::ElectedByQuorum, problem);
+            self.report_kind(cx, Invariant::ElectedByQuorum, ViolationKind::TooFewVotes, problem);
         }
         let false_votes = self.ballots.did_not_vote_for(term, cx.node, votes);
         if let Some(voter) = false_votes.iter().next() {
@@ -200,15 +201,4 @@ impl Checker {
         });
         last_equal.next().min(through)
     }
-}
-
-/// Whether the event elects a leader without a majority. That is one of two ways to violate [`Invariant::ElectedByQuorum`],
-/// and a [`super::Violation`] cannot get a field that says which.
-#[cfg(feature = "tui")]
-pub(crate) fn has_too_few_votes(event: &crate::sim::cluster::ClusterEvent) -> bool {
-    use crate::raft::log::config::majority_of;
-    use crate::raft::node::Event;
-    use crate::sim::cluster::Fact;
-
-    matches!(event.fact, Fact::Node(Event::Leader { votes, members, .. }) if votes.len() < majority_of(members))
 }

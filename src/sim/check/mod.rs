@@ -28,7 +28,6 @@ mod snapshots;
 mod violation;
 
 pub use checker::Checker;
-#[cfg(feature = "tui")]
-pub(crate) use elections::has_too_few_votes;
 pub use invariants::{INVARIANTS, Invariant, InvariantRow};
 pub use violation::{DiskLosses, Violation};
+pub(crate) use violation::{StartDoubt, ViolationKind};

@@ -3,7 +3,6 @@
 use super::invariants::Invariant;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::node::Rules;
-use crate::raft::node::rules::StartDoubt;
 use crate::sim::cluster::event::EventId;
 use std::fmt;
 
@@ -24,6 +23,23 @@ pub struct Violation {
     pub rules: Rules,
     /// The disk faults so far that lie outside Raft's fault model.
     pub outside: DiskLosses,
+    pub(crate) kind: ViolationKind,
+    pub(crate) start_doubt: Option<StartDoubt>,
+}
+
+/// How an invariant was violated, if it can be in several ways that are worded differently.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum ViolationKind {
+    /// A server leads without the votes of a majority. The sentence says how many it needs.
+    TooFewVotes,
+    Other,
+}
+
+/// Why the state in which a run began may be the cause of a violation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum StartDoubt {
+    Impossible,
+    Unchecked,
 }
 
 /// Disk faults that lie outside Raft's fault model.
@@ -43,7 +59,7 @@ impl Violation {
 
     /// Returns `impossible` or `unchecked` if the state in which the run began may be the cause.
     pub fn doubtful_start(&self) -> Option<&'static str> {
-        self.rules.start_doubt.map(|doubt| match doubt {
+        self.start_doubt.map(|doubt| match doubt {
             StartDoubt::Impossible => "impossible",
             StartDoubt::Unchecked => "unchecked",
         })
@@ -72,7 +88,7 @@ impl Violation {
         if !rotted.is_empty() {
             clauses.push(format!("after synced data on {} was damaged", rotted.listed()));
         }
-        clauses.extend(self.rules.start_doubt.map(|doubt| {
+        clauses.extend(self.start_doubt.map(|doubt| {
             let fault = match doubt {
                 StartDoubt::Impossible => "cannot occur in Raft",
                 StartDoubt::Unchecked => "is not fully checked",

@@ -13,7 +13,6 @@ use super::tick::{Load, TickPhase};
 use super::trace::{EventRecorder, Trace, TraceHash};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Tick};
 use crate::raft::log::{Config, Members};
-use crate::raft::node::rules::PresetRoles;
 use crate::raft::node::{Behaviour, Effects, MemberChange, RaftNode, Role, RuleName, Rules};
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::server::server::replay;
@@ -72,8 +71,8 @@ impl Cluster {
         let rng = SeededRng::new(setup.seed, Purpose::Network, 0, 0);
         let nodes = NodeSet::first(setup.nodes);
         let config = Config { voters: nodes };
-        let rules = setup.rules.with_preset_roles(PresetRoles::default());
-        let make_member = |id: NodeId| SharedMember::new(new_member(id, &setup, rules, config));
+        let make_member =
+            |id: NodeId| SharedMember::new(new_member(id, &setup, setup.rules, config));
         Self {
             members: NodeMap::new(nodes, make_member),
             network: Network::new(nodes, setup.network, rng),
@@ -82,7 +81,7 @@ impl Cluster {
             load: None,
             sync_ticks: setup.sync_ticks,
             // Each member stores its own `Behaviour` (the release that it emulates), which overrides this one.
-            rules: rules.with_behaviour(Behaviour::LATEST),
+            rules: setup.rules.with_behaviour(Behaviour::LATEST),
             trace: Trace::default(),
             last_request: RequestId(0),
             work: 0,

@@ -13,6 +13,8 @@ use crate::raft::node::{Role, Rules};
 use crate::raft::storage::DiskFlaw;
 
 /// A cluster's initial configuration. The same setup and actions give the same run, byte for byte.
+///
+/// Later releases may add fields, so build it with `..Setup::default()`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Setup {
     /// The number of voters, 1 to [`crate::raft::ids::NODES_MAX`].
@@ -84,25 +86,24 @@ impl Setup {
 
     /// The servers that lead from the start, without those to which the presets do not give the votes of a majority.
     pub(crate) fn preset_leaders(&self) -> impl Iterator<Item = PresetLeader> {
-        self.rules.preset_roles().leaders.iter().filter_map(|node| self.as_preset_leader(node))
+        let leaders = self.presets.iter().filter(|preset| preset.role == Role::Leader);
+        leaders.filter_map(|leader| self.as_preset_leader(leader))
     }
 
     /// The role in which a server begins.
     pub(crate) fn preset_role(&self, node: NodeId) -> Role {
-        let has_voted_for_itself = |it: &Preset| it.node == node && it.vote == Some(node);
-        if self.preset_leaders().any(|leader| leader.node == node) {
-            Role::Leader
-        } else if self.rules.preset_roles().candidates.contains(node)
-            && self.presets.iter().any(has_voted_for_itself)
-        {
-            Role::Candidate
-        } else {
-            Role::Follower
+        let Some(preset) = self.presets.iter().find(|preset| preset.node == node) else {
+            return Role::Follower;
+        };
+        match preset.role {
+            Role::Leader if self.as_preset_leader(preset).is_some() => Role::Leader,
+            Role::Candidate if preset.vote == Some(node) => Role::Candidate,
+            _ => Role::Follower,
         }
     }
 
-    fn as_preset_leader(&self, node: NodeId) -> Option<PresetLeader> {
-        let leader = self.presets.iter().find(|preset| preset.node == node)?;
+    fn as_preset_leader(&self, leader: &Preset) -> Option<PresetLeader> {
+        let node = leader.node;
         let leader_state = leader.hard_state();
         let needed = majority_of(usize::try_from(self.nodes).ok()?);
         let voters = self.presets.iter().filter(|preset| preset.hard_state() == leader_state);
@@ -134,6 +135,8 @@ pub(crate) struct PresetLeader {
 pub const BURST_MAX: u64 = 1000;
 
 /// Settings for message delivery and client load.
+///
+/// Later releases may add fields, so build it with `..NetworkSettings::default()`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct NetworkSettings {
     /// The minimum message delay in ticks, 1 or more.
@@ -204,6 +207,8 @@ impl Setting {
 }
 
 /// A node's initial state. It counts as durable, and entries up to `commit_index` count as applied.
+///
+/// Later releases may add fields, so build it with `..Preset::new(node)`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Preset {
     pub node: NodeId,
@@ -211,9 +216,17 @@ pub struct Preset {
     pub vote: Option<NodeId>,
     pub log: RaftLog,
     pub commit_index: Index,
+    /// The node begins as a follower instead, unless it has voted for itself. A leader also needs the votes of a majority.
+    pub role: Role,
 }
 
 impl Preset {
+    /// A follower with an empty disk.
+    pub fn new(node: NodeId) -> Self {
+        let (term, log, commit_index) = (Term::ZERO, RaftLog::default(), Index::ZERO);
+        Self { node, term, vote: None, log, commit_index, role: Role::Follower }
+    }
+
     /// The term and the index of the last entry that is older than `term`.
     fn last_before(&self, term: Term) -> (Term, Index) {
         let mut index = self.log.last_index();

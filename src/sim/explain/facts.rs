@@ -5,13 +5,13 @@
 
 use super::claim::Claim;
 use super::reach::{Obstacle, Reach};
-use super::stores::{StoreComparison, live_servers};
+use super::stores::StoreComparison;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, LogPosition, Members};
 use crate::raft::node::event::words::entries;
-use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
+use crate::sim::check::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// The cluster's committed log: everything that any server ever knew to be committed.
@@ -144,7 +144,8 @@ impl<'a> Facts<'a> {
 
     /// Compares the stores, listing up to `keys_max` differing keys.
     pub fn stores(&self, keys_max: usize) -> StoreComparison<'a> {
-        self.stores_among(live_servers(self.view), keys_max)
+        let live = self.view.nodes().filter(|node| node.is_up());
+        self.stores_among(live.map(NodeView::id).collect(), keys_max)
     }
 
     /// Like [`Self::stores`], for some of the live servers.

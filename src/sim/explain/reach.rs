@@ -306,11 +306,6 @@ impl Reach {
             && has_link(&self.delivers_to, from, to)
     }
 
-    /// Whether no server that could lead reaches a majority of its voters.
-    pub fn has_no_quorum(&self) -> bool {
-        !self.best().is_enough()
-    }
-
     /// The reason that `from` cannot get a reply from `to` now, if any.
     pub fn obstacle(&self, from: NodeId, to: NodeId) -> Option<Obstacle> {
         for node in [to, from] {

@@ -5,7 +5,7 @@ use crate::raft::ids::NodeSet;
 use crate::sim::cluster::{ClusterView, NodeView};
 use std::cmp::Reverse;
 
-/// A comparison of the stores of all live servers. A server that is down has no store.
+/// A comparison of the stores of live servers. A server that is down has no store.
 #[derive(Clone, Debug)]
 pub struct StoreComparison<'a> {
     /// The baseline: the first server with the highest applied index.
@@ -18,17 +18,8 @@ pub struct StoreComparison<'a> {
     pub has_more: bool,
 }
 
-pub(super) fn live_servers(view: ClusterView<'_>) -> NodeSet {
-    view.nodes().filter(|node| node.is_up()).map(NodeView::id).collect()
-}
-
 impl<'a> StoreComparison<'a> {
-    /// Compares the stores, and lists up to `keys_max` keys. Stores that agree cost one comparison of hashes.
-    pub fn of(view: ClusterView<'a>, keys_max: usize) -> Self {
-        Self::among(view, live_servers(view), keys_max)
-    }
-
-    /// Like [`Self::of`], for some of the live servers.
+    /// Compares some live servers, and lists up to `keys_max` keys. Stores that agree cost one comparison of hashes.
     pub(super) fn among(view: ClusterView<'a>, servers: NodeSet, keys_max: usize) -> Self {
         let live_nodes = || view.nodes().filter(|node| servers.contains(node.id()));
         let Some(reference) = live_nodes().min_by_key(|node| Reverse(node.applied_index())) else {
@@ -62,7 +53,7 @@ impl<'a> StoreComparison<'a> {
         Self { reference: Some(reference), differing, keys, has_more }
     }
 
-    /// Whether all servers that are up hold the same keys and values.
+    /// Whether all compared servers hold the same keys and values.
     pub fn agree(&self) -> bool {
         self.differing.is_empty()
     }

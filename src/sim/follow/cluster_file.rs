@@ -107,10 +107,6 @@ impl ClusterFile {
         let addresses = addresses.iter().map(parse).collect::<Result<_, _>>()?;
         Ok(Self { word: secret, tick_ms, addresses, setup })
     }
-
-    pub fn address(&self, server: NodeId) -> Option<SocketAddr> {
-        self.addresses.get(server.slot()).copied()
-    }
 }
 
 impl From<ClusterFile> for ClusterSpec {

@@ -36,10 +36,6 @@ impl Keyframes {
         self.runs.len()
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.runs.is_empty()
-    }
-
     /// Adds a keyframe, unless that moment already has one.
     pub(super) fn insert(&mut self, moment: Moment, run: &Run) {
         if self.runs.contains_key(&moment) {

@@ -11,7 +11,6 @@ use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::encode_members;
 use crate::raft::log::{Config, LogPosition, RaftLog};
 use crate::raft::node::Role;
-use crate::raft::node::rules::PresetRoles;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
 use crate::sim::explain::logs::start_rules::{self, StartState};
@@ -108,13 +107,6 @@ pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(
     check_commits(states)?;
     check_leader_completeness(states)?;
     setup.presets = to_presets(states, &merge_commands(lines)?);
-    let in_role = |role| states.iter().filter(|it| it.role == role).map(|it| it.node).collect();
-    let roles =
-        PresetRoles { leaders: in_role(Role::Leader), candidates: in_role(Role::Candidate) };
-    setup.rules = setup.rules.with_preset_roles(roles);
-    if setup.rules.preset_roles() != roles {
-        return Err("candidates and additional leaders must be among s1 to s16".to_owned());
-    }
     for state in states {
         match state.role {
             Role::Leader => start_rules::check_leader(&states, state.node)?,
@@ -378,6 +370,7 @@ fn to_presets(states: &[InitialState], commands: &Commands<'_>) -> Vec<Preset> {
             vote: state.vote,
             log,
             commit_index: state.commit,
+            role: state.role,
         });
     }
     presets

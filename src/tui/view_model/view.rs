@@ -13,7 +13,6 @@ use super::timers::TimerRace;
 use super::{Layer, PaneRow, deletions, prose, shorten};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
-use crate::raft::node::rules::PresetRoles;
 use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
@@ -436,7 +435,7 @@ impl<'a> View<'a> {
             && self.ui.diagram == DiagramChoice::Automatic
             && !self.ui.stores;
         let has_only_followers =
-            self.cluster.setup().rules.preset_roles() == PresetRoles::default();
+            self.cluster.setup().presets.iter().all(|preset| preset.role == Role::Follower);
         has_only_followers
             && (self.is_start() || (is_new_run && is_column_free && self.playing_as.is_none()))
     }

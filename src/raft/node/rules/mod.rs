@@ -13,8 +13,6 @@ pub mod replication;
 pub mod snapshots;
 
 use super::Behaviour;
-#[cfg(feature = "sim")]
-use crate::raft::ids::NodeId;
 use crate::raft::table::table;
 use serde::{Serialize, Serializer};
 
@@ -167,53 +165,18 @@ impl Serialize for RuleName {
 }
 
 /// Selects the variant of Raft that a node runs: which rules are on, whether a leader pipelines, and which release's
-/// [`Behaviour`] applies. In a simulated cluster's setup, it also carries the preset roles. In a violation, it
-/// carries the doubt about the run's starting state.
+/// [`Behaviour`] applies.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].
     off_bits: u64,
     behaviour: Behaviour,
     is_pipelining: bool,
-    /// The next three fields pack a simulated cluster's `PresetRoles`: the highest id of a leader, or 0 for none, and one
-    /// bit for each other leader and each candidate. No node reads them. They are stored here because a new field in
-    /// `Setup` or `Preset` would break the public API.
-    preset_leader: u8,
-    other_preset_leaders: u16,
-    preset_candidates: u16,
-    /// No node reads this either. It is stored here because `Violation` cannot get a new field.
-    #[cfg(feature = "sim")]
-    pub(crate) start_doubt: Option<StartDoubt>,
-}
-
-/// The servers that begin a simulated run as something other than followers.
-#[cfg(feature = "sim")]
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct PresetRoles {
-    pub(crate) leaders: crate::raft::ids::NodeSet,
-    pub(crate) candidates: crate::raft::ids::NodeSet,
-}
-
-/// Why the state in which a simulated run began may be the cause of a violation.
-#[cfg(feature = "sim")]
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(crate) enum StartDoubt {
-    Impossible,
-    Unchecked,
 }
 
 impl Rules {
     /// All rules on, with pipelining and the latest behaviour.
-    pub const ALL: Self = Self {
-        off_bits: 0,
-        behaviour: Behaviour::LATEST,
-        is_pipelining: true,
-        preset_leader: 0,
-        other_preset_leaders: 0,
-        preset_candidates: 0,
-        #[cfg(feature = "sim")]
-        start_doubt: None,
-    };
+    pub const ALL: Self = Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true };
 
     /// Whether no rule is off, whatever the behaviour.
     #[doc(hidden)]
@@ -244,37 +207,6 @@ impl Rules {
     #[must_use]
     pub fn with_pipelining(self, is_pipelining: bool) -> Self {
         Self { is_pipelining, ..self }
-    }
-
-    #[cfg(feature = "sim")]
-    pub(crate) fn preset_roles(self) -> PresetRoles {
-        let servers = |bits: u16| {
-            (0..bits.checked_ilog2().map_or(0, |last| last as usize + 1))
-                .filter(move |slot| bits & (1 << slot) != 0)
-                .map(NodeId::at_slot)
-        };
-        let leader = (self.preset_leader > 0).then(|| NodeId(self.preset_leader.into()));
-        PresetRoles {
-            leaders: servers(self.other_preset_leaders).chain(leader).collect(),
-            candidates: servers(self.preset_candidates).collect(),
-        }
-    }
-
-    /// Servers after s16 lose their roles, except for one leader, so that `Rules` stays cheap to copy.
-    #[cfg(feature = "sim")]
-    pub(crate) fn with_preset_roles(
-        self,
-        PresetRoles { leaders, candidates }: PresetRoles,
-    ) -> Self {
-        let bit = |server: NodeId| 1_u16.checked_shl(u32::try_from(server.slot()).ok()?);
-        let leader = leaders.iter().last();
-        let others = leaders.iter().filter(|server| Some(*server) != leader);
-        Self {
-            preset_leader: leader.and_then(|it| u8::try_from(it.0).ok()).unwrap_or(0),
-            other_preset_leaders: others.filter_map(bit).sum(),
-            preset_candidates: candidates.iter().filter_map(bit).sum(),
-            ..self
-        }
     }
 
     /// These rules with every one switched on.

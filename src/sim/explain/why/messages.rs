@@ -36,7 +36,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
 
 /// Explains what became of a message that is no longer in flight.
 fn answer_past_message(cx: &AnswerContext<'_>, message: MessageNumber) -> Answer {
-    let mut answer = Answer::new(format!("what became of {message}?"));
+    let mut answer = Answer::description(format!("what became of {message}?"));
     let is_arrival_or_loss = |event: &ClusterEvent| match event.fact {
         Fact::Lost { number, .. } | Fact::Delivered { number, .. } => number == message,
         _ => false,

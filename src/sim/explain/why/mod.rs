@@ -62,12 +62,23 @@ impl EventHistory for Vec<ClusterEvent> {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Answer {
     pub question: String,
+    pub kind: AnswerKind,
     /// The reasons, most important first.
     pub reasons: Vec<Reason>,
     /// The unmet requirements, one sentence each.
     pub missing: Vec<String>,
     /// Suggested next steps.
     pub next: Vec<NextStep>,
+}
+
+/// What the reasons of an [`Answer`] say.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum AnswerKind {
+    /// Why something is so.
+    #[default]
+    Cause,
+    /// What has happened, is happening or would happen.
+    Description,
 }
 
 /// One reason in an [`Answer`].
@@ -150,12 +161,6 @@ impl AnswerContext<'_> {
 }
 
 /// Answers a question about the moment of `facts`. `history` has the events up to that moment.
-pub fn answer(question: WhyQuestion, facts: Facts<'_>, history: &dyn EventHistory) -> Answer {
-    let cluster = facts.view;
-    answer_in(&cluster, question, facts, history)
-}
-
-/// Like [`answer`], but words events with all that is known about the run.
 pub(crate) fn answer_in(
     run: &dyn Circumstances,
     question: WhyQuestion,
@@ -165,14 +170,17 @@ pub(crate) fn answer_in(
     let cx = AnswerContext { lookahead: Lookahead::new(facts.view), facts, history, run };
     match question {
         WhyQuestion::NotLeader(id) => {
-            answer_about(&cx, id, format!("why is {id} not leader?"), leading::answer)
+            answer_about(&cx, id, Answer::new(format!("why is {id} not leader?")), leading::answer)
         }
         WhyQuestion::Refused(id) => {
-            answer_about(&cx, id, format!("why did {id} refuse?"), refusals::answer)
+            answer_about(&cx, id, Answer::new(format!("why did {id} refuse?")), refusals::answer)
         }
-        WhyQuestion::Waits(id) => {
-            answer_about(&cx, id, format!("what is {id} waiting for?"), waiting::answer)
-        }
+        WhyQuestion::Waits(id) => answer_about(
+            &cx,
+            id,
+            Answer::description(format!("what is {id} waiting for?")),
+            waiting::answer,
+        ),
         WhyQuestion::NotCommitted(index, node) => commits::answer(&cx, index, node),
         WhyQuestion::NotAnswered(request) => waiting::answer_request(&cx, request),
         WhyQuestion::UnderWay(message) => messages::answer(&cx, message),
@@ -184,10 +192,9 @@ pub(crate) fn answer_in(
 fn answer_about(
     cx: &AnswerContext<'_>,
     id: NodeId,
-    question: String,
+    mut answer: Answer,
     fill_in: fn(&AnswerContext<'_>, NodeView<'_>, &mut Answer),
 ) -> Answer {
-    let mut answer = Answer::new(question);
     match cx.facts.view.node(id) {
         Some(node) => fill_in(cx, node, &mut answer),
         None => answer.add_reason(format!("there is no {id}")),
@@ -198,6 +205,10 @@ fn answer_about(
 impl Answer {
     pub(crate) fn new(question: impl Into<String>) -> Self {
         Self { question: question.into(), ..Self::default() }
+    }
+
+    pub(crate) fn description(question: String) -> Self {
+        Self { kind: AnswerKind::Description, ..Self::new(question) }
     }
 
     /// Adds a reason that cites no rule, unless the answer already has it.

@@ -206,6 +206,7 @@ fn explain_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut A
     };
     if let Fact::Answered { .. } = event.fact {
         answer.question = format!("how was {request} answered?");
+        answer.kind = super::AnswerKind::Description;
         let explanation = explain_in(cx.run, event);
         let sentence = explanation.sentence();
         let reason = explanation.because;

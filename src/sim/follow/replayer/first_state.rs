@@ -1,6 +1,6 @@
 //! Builds the simulated cluster that a replay of real servers starts from.
 
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::NodeId;
 use crate::raft::log::wire::members_of;
 use crate::raft::storage::Recovered;
 use crate::sim::cluster::bounds::NEVER;
@@ -29,11 +29,10 @@ pub(crate) fn first_state(cluster: &ClusterSpec, disks: Vec<Option<Recovered>>) 
             && hard_state.term.0 > 0
         {
             setup.presets.push(Preset {
-                node: NodeId::at_slot(slot),
                 term: hard_state.term,
                 vote: hard_state.vote,
                 log,
-                commit_index: Index::ZERO,
+                ..Preset::new(NodeId::at_slot(slot))
             });
         }
     }

@@ -29,7 +29,7 @@ use crate::sim::cluster::action::{
     Pick, Request, RequestTarget,
 };
 use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, NodeView, Setup};
+use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, NodeView};
 use crate::sim::play::{Instruction, Run};
 use std::collections::{BTreeMap, VecDeque};
 use thiserror::Error;
@@ -194,10 +194,6 @@ impl Replayer {
         replayer.act(Action::Node(NodeSelector::All, NodeAction::Clock(0)));
         replayer.disconnect(|_, _| true);
         replayer
-    }
-
-    pub fn setup(&self) -> &Setup {
-        self.run.view().setup()
     }
 
     /// Queues the next item of a server's record.

@@ -5,7 +5,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::why::{Answer, Reason};
+use crate::sim::explain::why::{Answer, AnswerKind, Reason};
 use crate::sim::play::names::node_word;
 use crate::tui::state::{Mode, Subject};
 use crate::tui::view_model::keymap::{BindingId, KeyBinding};
@@ -21,8 +21,7 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     if matches!(view.ui.opened.asked, Some(Subject::About(_) | Subject::Question(_))) {
         add_caveat(view, &mut sheet);
     }
-    // `Answer` is a released type and cannot get a field for the kind of question, so look at its text.
-    if first.question.starts_with("why") {
+    if first.kind == AnswerKind::Cause {
         sheet.group("because");
     }
     add_answer(view, first, &mut sheet);

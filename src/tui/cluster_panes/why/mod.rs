@@ -80,7 +80,7 @@ fn explain_event(view: &View<'_>, event: &ClusterEvent) -> Answer {
     reasons.extend(simulation.writes().acknowledgement_text(event).map(Reason::plain));
     reasons.extend(causes.iter().map(|cause| reason_of(simulation, cause)));
     let question = format!("why did this happen at tick {}?", event.tick);
-    let answer = Answer { question, reasons, missing: Vec::new(), next: Vec::new() };
+    let answer = Answer { question, reasons, ..Answer::default() };
     let root_cause = causes.last().unwrap_or(event);
     answer.ending(&origin(simulation, root_cause))
 }

@@ -50,7 +50,6 @@ pub(super) fn read_textbook_command(
     let can_keep_logs = cluster.setup.presets.is_empty() && cluster.setup.nodes == current.nodes;
     if can_keep_logs && !current.presets.is_empty() {
         cluster.setup.presets.clone_from(&current.presets);
-        cluster.setup.rules = cluster.setup.rules.with_preset_roles(current.rules.preset_roles());
         cluster.own_logs.clone_from(&app.simulation.own_logs);
         cluster.description.push_str(", from the same logs");
         cluster.start_play = given_state::start_play(&app.simulation)

@@ -2,7 +2,7 @@
 
 use super::run_text;
 use granary::play::print::play_text;
-use granary::play::{BUDGET, NoObserver, parse_play, run_play};
+use granary::play::{BUDGET, NoObserver, Verdict, parse_play, run_play};
 use granary::session::all_shipped;
 
 fn warning(text: &str) -> Option<String> {
@@ -119,12 +119,19 @@ fn preset_candidates_and_stale_leaders_act_and_are_printed() {
 }
 
 #[test]
+fn a_server_with_a_high_number_can_begin_as_a_candidate() {
+    let text = "cluster 40; preset s17 term=2 vote=s17 role=candidate; preset s40 term=2 vote=s40 role=candidate; \
+                expect s17 role=candidate; expect s40 role=candidate; expect s39 role=follower";
+    let play = parse_play(text).expect("it is a play");
+    assert_eq!(run_play(&play, BUDGET, &mut NoObserver).1, Verdict::Held);
+}
+
+#[test]
 fn a_preset_role_that_contradicts_the_other_values_is_refused() {
     let cases = [
         ("preset s2 term=2 role=candidate", "needs `vote=s2`"),
         ("preset s2 log=[2] vote=s2 role=candidate", "has an entry from that term"),
         ("cluster 1; preset s1 term=2 vote=s1 role=candidate", "its own vote is a majority"),
-        ("cluster 17; preset s17 term=2 vote=s17 role=candidate", "s1 to s16"),
         ("preset s1 term=2 vote=s1 role=leader", "need `vote=s1`"),
         ("preset all term=2 vote=s2; preset s1 role=leader", "need `vote=s1`"),
         ("preset s1 role=leader", "need `vote=s1`"),

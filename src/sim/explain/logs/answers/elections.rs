@@ -1,10 +1,10 @@
 //! Decides who can win the next election: by the logs alone, and with the given terms, votes and faults.
 
+use super::start::PresetRoles;
 use super::start::Start;
 use super::{Answers, Row, Subject, Verdict};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Tally;
-use crate::raft::node::rules::PresetRoles;
 use crate::raft::text::join_with;
 use crate::sim::explain::logs::model::given::Logs;
 use crate::sim::explain::logs::model::tree::LogTree;

@@ -2,13 +2,13 @@
 
 use super::elections::{ElectionOutcome, describe_refusals};
 use super::repair::FollowerRepair;
+use super::start::PresetRoles;
 use super::start::Start;
 use super::{Answers, joined};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::NodeSettings;
 use crate::raft::node::event::words::{entries, nodes};
-use crate::raft::node::rules::PresetRoles;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::in_quotes;
 use crate::sim::explain::logs::model::command::GivenCommand;

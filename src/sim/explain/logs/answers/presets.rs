@@ -3,7 +3,7 @@
 use super::MODEL;
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::Role;
-use crate::raft::node::rules::StartDoubt;
+use crate::sim::check::StartDoubt;
 use crate::sim::cluster::Setup;
 use crate::sim::cluster::settings::Preset;
 use crate::sim::explain::logs::model::given::{GivenState, GivenVote, SERVERS_MAX};

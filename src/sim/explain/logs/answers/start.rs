@@ -8,13 +8,19 @@ use super::{Answers, Verdict};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
 use crate::raft::node::Role;
-use crate::raft::node::rules::PresetRoles;
 use crate::sim::explain::logs::model::given::{GivenLog, GivenState, GivenVote, Logs};
 use crate::sim::explain::logs::model::start_rules::{self, StartState};
 use crate::sim::explain::logs::model::tree::LogTree;
 use crate::sim::explain::logs::solver::constraints::Constraints;
 use crate::sim::explain::logs::solver::search::History;
 use crate::sim::explain::logs::solver::state_check::{StateCheck, StateVerdict};
+
+/// The servers that begin a run as something other than followers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct PresetRoles {
+    pub(super) leaders: NodeSet,
+    pub(super) candidates: NodeSet,
+}
 
 /// The servers' initial state apart from their logs, as written in a play's `preset` lines.
 pub(super) struct Start {

@@ -7,7 +7,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{AppendDenial, CampaignCause};
-use crate::sim::check::{Invariant, has_too_few_votes};
+use crate::sim::check::ViolationKind;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{Fact, Outcome};
@@ -182,7 +182,7 @@ impl<'a> StepWords<'a> {
                 .find(|violation| violation.event == first.id && violation.invariant == invariant);
             let text = violation.map(|violation| format!("because {violation}"));
             let states_requirement =
-                invariant == Invariant::ElectedByQuorum && has_too_few_votes(first);
+                violation.is_some_and(|it| it.kind == ViolationKind::TooFewVotes);
             return CitedReason {
                 states_requirement,
                 ..CitedReason::plain(text.unwrap_or_default())
