@@ -5,6 +5,7 @@ use crate::sim::check::Invariant;
 
 /// A rule of the rulebook, or an invariant where the trace does not point to one rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum LikelyCause {
     Rule(RuleName),
     Invariant(Invariant),

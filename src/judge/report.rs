@@ -9,6 +9,7 @@ use std::fmt;
 
 /// The findings at the end of the trace, or at the first line that proves a rule broken.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct TraceReport {
     pub outcome: TraceOutcome,
     pub totals: Totals,
@@ -28,6 +29,7 @@ pub enum TraceOutcome {
 
 /// The reason why a trace cannot be judged, with advice on how to fix the trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Doubt {
     pub line: Option<TraceLine>,
     pub why: String,
@@ -35,6 +37,7 @@ pub struct Doubt {
 
 /// A broken rule and its proof.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct TraceVerdict {
     /// The first line that proves it.
     pub line: TraceLine,
@@ -51,6 +54,7 @@ pub struct TraceVerdict {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Evidence {
     pub line: TraceLine,
     pub text: String,
@@ -59,6 +63,7 @@ pub struct Evidence {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct Totals {
     /// The number of trace lines, not counting other log output between them.
     pub lines: u64,
@@ -73,6 +78,7 @@ pub struct Totals {
 
 /// An observation that accuses no server, with the line of its first occurrence and the number of occurrences.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Note {
     pub line: TraceLine,
     pub text: String,
@@ -83,6 +89,7 @@ pub struct Note {
 
 /// Facts for a run that has stopped committing. They accuse no server.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct StallFacts {
     /// The run ends with many requests that lead to no commit.
     pub has_stalled: bool,

@@ -14,6 +14,7 @@ use std::ops::RangeInclusive;
 
 /// What a generator is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Purpose {
     /// Message delay, loss and duplication.
     Network = 1,

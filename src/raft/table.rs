@@ -25,12 +25,14 @@ macro_rules! table {
         $(#[$attribute])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[repr(u8)]
+        #[non_exhaustive]
         pub enum $Name {
             $(#[doc = $sentence] $name,)+
         }
 
         #[doc = concat!("One row of [`", stringify!($TABLE), "`].")]
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        #[non_exhaustive]
         pub struct $Row {
             /// The variant that this row describes.
             pub name: $Name,

@@ -32,6 +32,7 @@ const NEW_RUN_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum AdminError {
     /// Nothing has changed, and asking again will not help.
     #[error("{0}")]

@@ -132,6 +132,7 @@ impl Options {
 
 /// A message for the operator.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Notice {
     Info(String),
     Warning(String),

@@ -61,6 +61,7 @@ impl Simulation {
     }
 
     /// Stops any work and goes to just before the step that violated `invariant`. Returns `false` if no step did.
+    #[doc(hidden)]
     pub fn go_before_violation(&mut self, invariant: Invariant) -> Result<bool, TravelError> {
         self.stop_within_tick();
         self.travel(|history| history.go_before_violation(invariant))

@@ -41,6 +41,7 @@ pub struct PathSearch {
 
 /// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct SearchResult {
     /// The condition, as text.
     pub condition: String,

@@ -84,6 +84,7 @@ pub mod why;
 
 pub use crate::sim::play::requests::{RequestLog, RequestRecord};
 pub use crate::sim::play::{BUDGET, Failure, NoObserver, Observer, Run, Verdict, run_play};
+pub use crate::sim::search::SearchStatus;
 pub use course::lesson::{ClaimVerdict, TaskState};
 pub use course::progress::{CourseProgress, LessonProgress};
 pub use course::shipped::{
@@ -91,6 +92,7 @@ pub use course::shipped::{
 };
 pub use feed::Feed;
 pub use finding::SearchResult;
+pub use moments::MemoryFull;
 pub use opening::{At, OpenError};
 pub use simulation::{OpenPlay, Simulation, StatementOutcome};
 pub use story::narration::{NextText, Page, Texts};

@@ -59,6 +59,7 @@ pub enum At {
 
 /// Why a moment was not reached. The steps taken on the way are kept.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum OpenError {
     /// The statement at this position failed.
     #[error("{place}: {why}")]

@@ -154,6 +154,7 @@ impl Simulation {
         self.story.play().map(|play| (play, self.story.position()))
     }
 
+    #[doc(hidden)]
     pub fn narrator(&self) -> Narrator<'_> {
         Narrator::new(&self.story, &self.history, &self.player)
     }
@@ -175,6 +176,7 @@ impl Simulation {
 
     /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
     /// on their own, for example by enabling election timers.
+    #[doc(hidden)]
     pub fn queue_action(&mut self, action: Action) {
         let has_woken_servers = self.prepare_user_action();
         self.player.queue_action(action, has_woken_servers);
@@ -222,6 +224,7 @@ impl Simulation {
 
     /// Queues ticks of the running clock, unless other work is pending. Consecutive ones are undone together. If the
     /// user has gone back in time, replays one recorded tick instead.
+    #[doc(hidden)]
     pub fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
         if self.is_busy() {
             return Ok(());
@@ -235,6 +238,7 @@ impl Simulation {
     }
 
     /// Queues the next statement of the open play. Returns whether there is one that can run without the student.
+    #[doc(hidden)]
     pub fn queue_next_statement(&mut self) -> bool {
         let next = self.story.next_statement(self.view().rules()).map(|(index, _)| index);
         let Some(index) = next.filter(|index| !waits_for_student(self.story.statements(), *index))

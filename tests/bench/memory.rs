@@ -58,7 +58,7 @@ fn tell(simulation: &Simulation, name: &str, writes: u64) {
     report(&format!("memory-peak/granary/n5/{name}"), "MiB", 0, &[peak_mebibytes()]);
     let counted = count(simulation.history().bytes()) / f64::from(1 << 20);
     report(&format!("memory-counted/granary/n5/{name}"), "MiB", 0, &[counted]);
-    let copies = simulation.history().keyframes().len() as u64;
+    let copies = simulation.history().keyframes().count() as u64;
     report(&format!("memory-keyframes/granary/n5/{name}"), "keyframes", 0, &[count(copies)]);
 }
 

@@ -64,6 +64,9 @@ fn imports_within(folder: &str) -> Imports {
         let path = file.strip_prefix(&root).expect("the file is in the folder").with_extension("");
         let names = path.iter().map(|name| name.to_string_lossy().into_owned());
         let code = std::fs::read_to_string(&file).expect("source is text");
+        // Paths into the crate's other folders do not count.
+        let own = folder.replace("src/", "crate::");
+        let code = code.replace("crate::", "other_crate::").replace(&format!("other_{own}"), &own);
         (names.filter(|name| name != "mod").collect(), code)
     });
     imports(&files.collect())

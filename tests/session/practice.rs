@@ -241,6 +241,8 @@ fn a_number_gives_the_same_problem_on_every_machine() {
     assert!(
         texts.starts_with(&format!("title \"Practice 0 (Granary {})\"", env!("CARGO_PKG_VERSION")))
     );
+    // Printed sheets stay valid as long as the problems are those of 0.1.15.
+    let texts = texts.replace(env!("CARGO_PKG_VERSION"), "0.1.15");
     assert_eq!(crc32fast::hash(texts.as_bytes()), 3_435_342_236);
 }
 

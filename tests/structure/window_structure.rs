@@ -151,7 +151,7 @@ fn a_call_of_a_method_of_the_app_is_found() {
 #[test]
 fn no_feature_takes_outcomes_from_the_simulation() {
     let methods = methods_that_return_outcomes();
-    for expected in ["work", "run_until_idle", "take_new_violations", "work_off"] {
+    for expected in ["work", "run_until_idle", "take_new_violations"] {
         assert!(methods.contains(expected), "the scan misses `{expected}`");
     }
     for (path, text) in sources_below("src/tui/features") {

@@ -31,7 +31,7 @@ pub fn page(topic: &str) -> Option<String> {
                 let headings = markdown.lines().filter_map(|line| line.strip_prefix("## "));
                 output.extend(headings.map(|heading| format!("  {heading}")));
             }
-            _ => output.push(String::new()),
+            Block::BlankLine => output.push(String::new()),
         }
     }
     output.dedup_by(|line, previous| line.is_empty() && previous.is_empty());

@@ -26,6 +26,7 @@ impl DecodeError {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
+#[non_exhaustive]
 pub enum DecodeKind {
     #[error("unexpected end of data")]
     TooShort,

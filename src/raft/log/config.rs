@@ -11,6 +11,7 @@ pub struct Config {
 
 /// A configuration, as stored in a log entry or a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+#[non_exhaustive]
 pub struct Members {
     /// These vote in elections and count towards commits.
     pub voters: NodeSet,
@@ -31,6 +32,10 @@ impl Config {
 }
 
 impl Members {
+    pub fn new(voters: NodeSet, learners: NodeSet) -> Self {
+        Self { voters, learners }
+    }
+
     /// How many voters make a majority.
     pub fn majority(self) -> usize {
         majority_of(self.voters.len())

@@ -24,9 +24,9 @@ pub mod wal;
 pub mod wire;
 
 pub(crate) use chunk::Chunk;
-pub use codec::DecodeError;
+pub use codec::{DecodeError, DecodeKind};
 pub use config::{Config, Members};
 pub use entry::{Entries, Entry, HardState, Payload};
-pub use raft_log::{LogPosition, RaftLog};
+pub use raft_log::{LogComparison, LogPosition, RaftLog};
 pub use shared_list::SharedList;
-pub use wire::encode_command;
+pub use wire::{SaveMark, SnapshotPoint, WalRecord, encode_command};

@@ -57,6 +57,7 @@ impl Default for RaftLog {
 
 /// The result of comparing incoming entries with a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct LogComparison {
     /// The last incoming index up to which the log already has the same entries. If the log has none of them, this is
     /// the index before the first incoming entry.

@@ -21,6 +21,7 @@ pub struct SaveNumber(pub u64);
 
 /// A message to send.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Outgoing {
     pub envelope: Envelope,
     /// When it may be sent.

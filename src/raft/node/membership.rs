@@ -30,6 +30,7 @@ pub struct MemberChange {
 /// The kind of a membership change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum ChangeKind {
     /// Adds a new server as a learner.
     Learner,

@@ -103,6 +103,7 @@ enum ReplicationMode {
 
 /// Whether one more append may go out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum CanSend {
     Yes,
     /// A probe or a snapshot is in flight, and must be answered first.

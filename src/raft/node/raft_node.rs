@@ -68,6 +68,7 @@ pub struct RaftNode {
 
 /// An election timer that is running.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub struct ElectionTimer {
     /// Ticks until it runs out.
     pub left: u64,
@@ -87,6 +88,7 @@ pub(super) enum WaitsFor {
 
 /// Why a node refuses a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum ProposeError {
     /// The node is not the leader. Holds the leader's id, if known.
     NotLeader(Option<NodeId>),

@@ -69,6 +69,7 @@ pub(super) struct StartedRead {
 
 /// The evidence that a read from the leader's store is current.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub struct ReadProof {
     /// The round of heartbeats that was answered.
     pub round: NonZeroU64,

@@ -16,6 +16,7 @@ use crate::raft::transport::Message;
 
 /// A leadership transfer in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub struct Transfer {
     pub to: NodeId,
     /// Ticks until the leader gives up.

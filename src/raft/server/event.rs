@@ -73,6 +73,7 @@ pub struct Retry {
 
 /// Why a request had no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Refusal {
     /// The node is not the leader. Holds the leader's id, if known.
     NotLeader(Option<NodeId>),
@@ -91,6 +92,7 @@ pub enum Refusal {
 
 /// Why a client cannot be told whether its request will take effect.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum UnknownReason {
     /// The node that took the request stopped leading.
     StoppedLeading,
@@ -99,6 +101,7 @@ pub enum UnknownReason {
 
 /// Why a server cannot confirm a leadership transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum TransferFailure {
     /// It gave up waiting, or was asked to hand over to a different server.
     Ended,

@@ -24,4 +24,4 @@ pub mod server;
 
 pub use event::{Outcome, Refusal, RequestId, Retry, TransferFailure, UnknownReason};
 pub use host::Host;
-pub use server::Server;
+pub use server::{Server, WaitingRequest};

@@ -53,6 +53,7 @@ pub struct Server {
 
 /// A request that is waiting for its entry to be applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct WaitingRequest {
     /// The entry's index.
     pub index: Index,

@@ -7,3 +7,4 @@ mod tree;
 
 pub use store::{SessionEntry, Store, StoreEntry};
 pub(crate) use tree::KEY_OVERHEAD_BYTES;
+pub use tree::Memory;

@@ -29,6 +29,7 @@ pub(super) struct BPlusTree {
 
 /// Approximate memory use in bytes, including the allocator's overhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct Memory {
     /// The size of the current keys and values.
     pub held: u64,

@@ -54,6 +54,7 @@ pub struct TornTail {
 
 /// A storage failure, which stops the server.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum StorageError {
     /// Synced data is corrupt. The file is left as it is, and `why` names the check that failed.
     #[error("damaged at byte {at}: {why}")]

@@ -20,6 +20,7 @@ pub struct Envelope {
 
 /// The body of a message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Message {
     /// A candidate asks for a vote.
     RequestVote(RequestVote),
@@ -122,6 +123,7 @@ pub enum AppendOutcome {
 /// The kinds of message that users see: an append without entries is a heartbeat.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum MessageKind {
     /// [`RequestVote`]
     Vote,

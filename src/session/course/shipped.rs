@@ -9,6 +9,7 @@ use crate::sim::play::{Play, parse_play};
 
 /// A play that comes with the program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ShippedPlay {
     /// Such as `figure-7`.
     pub name: &'static str,

@@ -250,6 +250,7 @@ impl Feed {
     }
 
     /// How many events of the path were dropped.
+    #[doc(hidden)]
     pub fn dropped_count(&self) -> usize {
         self.events.dropped_count()
     }

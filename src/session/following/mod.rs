@@ -87,6 +87,7 @@ impl Simulation {
 
     /// Stores an update from the servers' records, and queues its actions for [`Self::replay_server_actions`]. Returns
     /// whether the screen needs redrawing.
+    #[doc(hidden)]
     pub fn receive_server_news(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let has_actions = !news.actions.is_empty();
@@ -105,6 +106,7 @@ impl Simulation {
     }
 
     /// A message that names the first tick still kept, if older steps were dropped.
+    #[doc(hidden)]
     pub fn dropped_steps_notice(&self) -> Option<String> {
         let (_, first_run) =
             self.history.keyframes().nearest(Moment::default(), self.history.tree())?;
@@ -132,6 +134,7 @@ impl Simulation {
     }
 
     /// How many of the processes' actions have not been replayed; `None` if none are followed.
+    #[doc(hidden)]
     pub fn server_backlog(&self) -> Option<usize> {
         self.active_following().map(|following| following.backlog.len())
     }
@@ -242,6 +245,7 @@ impl Simulation {
     }
 
     /// Replays up to `actions_max` queued actions, if the user is at the end of the recorded run. Returns any alarms.
+    #[doc(hidden)]
     pub fn replay_server_actions(&mut self, actions_max: usize) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         if self.is_busy() {

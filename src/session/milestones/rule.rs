@@ -57,7 +57,7 @@ impl Rule<'_> {
             | Fact::Written { .. }
             | Fact::Durable { .. } => None,
             Fact::Repeated(_) | Fact::TailCut { .. } | Fact::ServerStarted => Some(Kind::Other),
-            // The rest are faults, their repairs and changes of settings. `Fact` is frozen, so no others can be added.
+            // The rest are faults, their repairs and changes of settings.
             _ => Some(Kind::Action),
         }
     }

@@ -172,6 +172,7 @@ impl StepNumbers {
 impl Simulation {
     /// Returns the change to the session's file since the last call, which the caller must write; `None` if there is none,
     /// or nothing was ever done.
+    #[doc(hidden)]
     pub fn take_file_change(&mut self) -> Option<FileChange> {
         let mut journal = std::mem::take(&mut self.journal);
         let change = journal.next_change(self);

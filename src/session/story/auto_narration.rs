@@ -72,7 +72,7 @@ pub(crate) struct SavedRun<'a> {
     history: &'a History,
 }
 
-impl<'a> SavedRun<'a> {
+impl SavedRun<'_> {
     /// The tick at which the narration begins, if the run is too long to narrate whole.
     pub(crate) fn first_kept_tick(&self) -> Option<Tick> {
         self.narration.first_kept_tick

@@ -65,6 +65,7 @@ impl Simulation {
         self.history().current_run().checker().last_won_term()
     }
 
+    #[doc(hidden)]
     pub fn writes(&self) -> WriteHistory<'_> {
         let has_replies = self.following.is_none();
         WriteHistory { history: &self.history, feed: self.feed(), has_replies }
@@ -135,6 +136,7 @@ impl Simulation {
     }
 
     /// Like [`Self::why`], but from the given facts, so that a test can observe which of them the answer uses.
+    #[doc(hidden)]
     pub fn why_from_facts(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer {
         let writes = self.writes();
         // A closing sentence, such as what became of a deleted entry and what its client was told.
@@ -180,6 +182,7 @@ impl Simulation {
     }
 
     /// Parses a line, and answers [`Self::what_if`] for each of its statements.
+    #[doc(hidden)]
     pub fn what_if_line(&self, line: &str) -> Result<Vec<Answer>, ParseError> {
         let statements = self.parse(line)?;
         Ok(statements.iter().map(|statement| self.what_if(statement)).collect())

@@ -29,5 +29,5 @@ mod violation;
 
 pub use checker::Checker;
 pub use invariants::{INVARIANTS, Invariant, InvariantRow};
+pub(crate) use violation::ViolationKind;
 pub use violation::{DiskLosses, Violation};
-pub(crate) use violation::{StartDoubt, ViolationKind};

@@ -4,6 +4,7 @@ use super::invariants::Invariant;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::node::Rules;
 use crate::sim::cluster::event::EventId;
+use crate::sim::cluster::settings::StartDoubt;
 use std::fmt;
 
 /// A sentence names at most this many rules, and counts the rest.
@@ -35,15 +36,9 @@ pub(crate) enum ViolationKind {
     Other,
 }
 
-/// Why the state in which a run began may be the cause of a violation.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum StartDoubt {
-    Impossible,
-    Unchecked,
-}
-
 /// Disk faults that lie outside Raft's fault model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct DiskLosses {
     /// Disks that were lost.
     pub wiped: NodeSet,

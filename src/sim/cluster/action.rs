@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 /// An operation on a cluster.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Action {
     /// Advance the global clock by this many ticks.
     Tick(u64),
@@ -46,6 +47,7 @@ impl Action {
 
 /// An operation on one node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum NodeAction {
     /// Advance only this node's clock, by this many ticks.
     Tick(u64),
@@ -86,6 +88,7 @@ pub enum NodeAction {
 
 /// An operation on a message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum MessageAction {
     /// Deliver it now, regardless of its due tick.
     Deliver,
@@ -98,6 +101,7 @@ pub enum MessageAction {
 
 /// An operation on links or their traffic.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum NetworkAction {
     /// Keep current and future matching messages in flight.
     Hold(MessageFilter),
@@ -117,6 +121,7 @@ pub enum NetworkAction {
 
 /// Selects nodes. The selection is resolved when the action runs, and is always ordered by node id.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum NodeSelector {
     /// Exactly these nodes.
     These(Vec<NodeId>),
@@ -129,6 +134,7 @@ pub enum NodeSelector {
 
 /// The node that a request is sent to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum RequestTarget {
     Node(NodeId),
     /// The live leader with the highest term.
@@ -137,6 +143,7 @@ pub enum RequestTarget {
 
 /// A client's request. It owns its bytes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Request {
     Set {
         /// 1 to 4096 bytes.
@@ -249,6 +256,7 @@ pub struct MessageFilter {
 
 /// A selector for messages in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum MessageChoice {
     /// By link and kind.
     On(MessageFilter),
@@ -268,6 +276,7 @@ pub enum Pick {
 
 /// The links to cut.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Cut {
     /// Both directions between two nodes.
     Between(NodeId, NodeId),
@@ -277,6 +286,7 @@ pub enum Cut {
 
 /// The links to heal.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Heal {
     /// Every link, and every isolation.
     Everything,
@@ -302,6 +312,7 @@ pub enum Tear {
 
 /// The kind of corruption in an entry's record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Damage {
     /// One bit of the record is flipped.
     Bit,

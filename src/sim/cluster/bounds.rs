@@ -17,6 +17,7 @@ use thiserror::Error;
 /// The error for a number outside its allowed range.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 #[error("{what} must be {}, not {number}", describe_range(*.least, *.most))]
+#[non_exhaustive]
 pub struct OutOfBounds {
     /// The name of the number, as the subject of the error message.
     pub what: &'static str,

@@ -40,7 +40,10 @@ pub mod view;
 pub use action::Action;
 pub use bounds::OutOfBounds;
 pub use cluster::{Cluster, EventBuffer};
-pub use event::{ArmedCrash, Cause, ClusterEvent, EventId, Fact, RequestId};
+pub use event::{
+    ArmedCrash, Cause, ClusterEvent, CrashKind, EventId, EventRow, Fact, Loss, MessageSummary,
+    RequestId, Setting,
+};
 pub(crate) use member::NORMAL_CLOCK_RATE;
 pub use plan::{Absence, ActionError, Plan, PlanStatus};
 pub use settings::{NetworkSettings, Preset, Setup};

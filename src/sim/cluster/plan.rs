@@ -61,6 +61,7 @@ pub enum PlanStatus {
 
 /// The reason that an action cannot start or finish.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum ActionError {
     /// One of its steps failed.
     #[error(transparent)]
@@ -78,6 +79,7 @@ pub enum ActionError {
 
 /// The reason that no matching message is in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum Absence {
     #[error("it is waiting for {0}'s disk to sync")]
     Unsynced(NodeId),

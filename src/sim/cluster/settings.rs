@@ -123,6 +123,13 @@ impl Setup {
     }
 }
 
+/// Why the presets may be the cause of a violation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum StartDoubt {
+    Impossible,
+    Unchecked,
+}
+
 /// A server that has won its term before the run begins.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct PresetLeader {

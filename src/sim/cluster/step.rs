@@ -16,6 +16,7 @@ use thiserror::Error;
 
 /// An action on one node or one message, or the next part of a tick.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Step {
     /// Run the global tick up to its next event, or to its end.
     Part,
@@ -71,6 +72,7 @@ pub enum StepOutcome {
 
 /// The reason that a step or action had no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum NoEffect {
     #[error("{0} is down")]
     Down(NodeId),
@@ -116,6 +118,7 @@ pub enum NoEffect {
 
 /// The reason that a step failed. The cluster is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum StepError {
     #[error("there is no {0}")]
     NoSuchNode(NodeId),

@@ -2,6 +2,9 @@
 //!
 //! Saved sessions store the hash, so its algorithm is part of their format. It covers every field of an event except the
 //! disabled rule, which follows from the rest of the run. A "word" in this file is one `u64` of input to the hash.
+//!
+//! The hash also covers each variant's position in its enum. So add a variant only at the end, in `Fact`, `Event` and every
+//! enum that they hold. A new field must add nothing to the hash of a run that does not use it.
 
 use super::event::{Cause, ClusterEvent, EventId, Fact, FactKind, Loss, MessageSummary};
 use crate::raft::capacity::with_spare;

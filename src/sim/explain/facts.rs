@@ -11,7 +11,7 @@ use crate::raft::log::{Entry, LogPosition, Members};
 use crate::raft::node::event::words::entries;
 use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
-use crate::sim::check::StartDoubt;
+use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// The cluster's committed log: everything that any server ever knew to be committed.
@@ -33,6 +33,7 @@ pub struct Phrase {
 
 /// The reason that an entry is not committed.
 #[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
 pub enum UncommittedReason<'a> {
     /// A different entry is committed at its index.
     OtherCommitted(Entry<'a>),

@@ -49,11 +49,14 @@ use crate::raft::node::rules::Rule;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
-pub use facts::Facts;
-pub use why::{Answer, Reason, WhyQuestion};
+pub use facts::{Facts, UncommittedReason};
+pub use server_status::{MemberStatus, TimerStatus};
+pub use stores::StoreComparison;
+pub use why::{Answer, AnswerKind, NextStep, Reason, WhyQuestion};
 
 /// The explanation of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Explanation {
     /// The subject; `None` if [`Self::what`] includes its own.
     pub who: Option<NodeId>,

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 
 /// A comparison of the stores of live servers. A server that is down has no store.
 #[derive(Clone, Debug)]
+#[non_exhaustive]
 pub struct StoreComparison<'a> {
     /// The baseline: the first server with the highest applied index.
     pub reference: Option<NodeView<'a>>,

@@ -11,6 +11,7 @@ use crate::sim::play::run::Run;
 
 /// A difference in one node between two moments. The first value is from the present moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Difference {
     /// Its role; `None` while it is down.
     Role(NodeId, Option<Role>, Option<Role>),

@@ -150,7 +150,7 @@ impl History {
 
     /// Whether it exceeds the memory limit even with the minimum number of keyframes.
     pub fn is_full(&self) -> bool {
-        self.bytes() > self.keyframes.bytes_max && self.keyframes.len() <= KEYFRAMES_MIN
+        self.bytes() > self.keyframes.bytes_max && self.keyframes.count() <= KEYFRAMES_MIN
     }
 
     /// The present moment.

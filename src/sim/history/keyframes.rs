@@ -32,7 +32,7 @@ impl Default for Keyframes {
 }
 
 impl Keyframes {
-    pub fn len(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.runs.len()
     }
 

@@ -34,6 +34,7 @@ pub mod travel;
 pub mod tree;
 mod violations;
 
+pub use compare::Difference;
 pub(crate) use history::ReturnMark;
 pub use history::{History, Remark};
 pub use travel::{Stop, TravelError};

@@ -60,6 +60,7 @@ impl History {
     }
 
     /// The tick at the end of the current path.
+    #[doc(hidden)]
     pub fn end_tick(&self) -> Tick {
         let end = self.end_of(self.here().branch);
         let now = self.view().now();

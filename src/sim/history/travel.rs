@@ -16,6 +16,7 @@ use thiserror::Error;
 
 /// Why a moment cannot be reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum TravelError {
     #[error("there is no such moment")]
     NoSuchMoment,

@@ -10,6 +10,7 @@ use std::ops::Range;
 
 /// A candidate word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Completion {
     /// The byte range of the line that it replaces: the word typed so far.
     pub replaces: Range<usize>,

@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 /// A predicate on a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Condition {
     /// The live leader with the highest term is this node; with `None`, any node.
     Leader(Option<NodeId>),
@@ -105,6 +106,7 @@ pub enum Same {
 
 /// The outcome of a request, as a condition states it.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum ExpectedOutcome {
     Ok,
     /// A read found this value.

@@ -63,6 +63,7 @@ impl FieldRow {
 macro_rules! fields {
     ($node:ident => $(#[doc = $sentence:literal] $name:ident $(($suffix:ident: $Shape:ident))? = $word:literal, $Type:ident($value:expr);)+) => {
         #[derive(Clone, PartialEq, Eq, Debug)]
+        #[non_exhaustive]
         pub enum Field {
             $(#[doc = $sentence] $name $(($Shape))?,)+
         }

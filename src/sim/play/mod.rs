@@ -59,10 +59,13 @@ pub mod unmet;
 pub mod verbs;
 
 pub use completion::{Completion, complete};
-pub use condition::Condition;
+pub use condition::{
+    Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator, Same, Value,
+};
 pub use evaluate::holds;
+pub use field::Field;
 pub use field_value::state_line;
-pub use log_literal::LogLiteral;
+pub use log_literal::{EntryKind, EntryRun, LogLiteral};
 pub use names::{Name, NamesInUse};
 pub use observations::Observations;
 pub(crate) use parse::{Source, parse_line_from, parse_session_line, parse_session_play};
@@ -72,6 +75,8 @@ pub use parse::{parse_play_with_defaults, syntax_errors, with_lf_line_ends};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;
 pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play, run_play_quoting};
-pub use script::{Failure, Script};
-pub use statement::{Half, Instruction, Play, Question, SourcePosition, Statement, Text};
-pub use unmet::Unmet;
+pub use script::{Failure, Script, ScriptStep};
+pub use statement::{
+    Allowed, Choice, Half, Instruction, Play, Question, SourcePosition, Statement, Text,
+};
+pub use unmet::{Counted, Unmet};

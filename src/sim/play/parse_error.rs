@@ -9,6 +9,7 @@ use std::fmt;
 /// A parse error. If a text has one, none of it runs. It is displayed as `LINE:COLUMN: MESSAGE`.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{place}: {fault}")]
+#[non_exhaustive]
 pub struct ParseError {
     /// The position of the wrong or missing word.
     pub place: SourcePosition,
@@ -18,6 +19,7 @@ pub struct ParseError {
 
 /// The kind of a parse error.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum ParseErrorKind {
     Unexpected {
         /// The token found, in backticks or quotes.

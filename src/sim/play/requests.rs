@@ -14,6 +14,7 @@ use std::sync::Arc;
 pub const REQUESTS_MAX: usize = 64;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct RequestRecord {
     pub id: RequestId,
     /// The request itself.

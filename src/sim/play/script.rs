@@ -68,6 +68,7 @@ pub enum ScriptStep {
 
 /// The reason that a statement failed.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
 pub enum Failure {
     #[error(transparent)]
     Action(#[from] ActionError),

@@ -121,6 +121,7 @@ impl From<Instruction> for Statement {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Instruction {
     /// An action on the cluster.
     Act {

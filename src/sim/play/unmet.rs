@@ -26,6 +26,7 @@ use thiserror::Error;
 
 /// The reason that a condition does not hold. Displays as a sentence without its full stop: `s2's term is 3, not 5`.
 #[derive(Clone, Copy, Debug, Error)]
+#[non_exhaustive]
 pub enum Unmet<'a> {
     #[error("{}", describe_leader(*.found, *.wanted))]
     Leader { found: Option<NodeId>, wanted: Option<NodeId> },
@@ -63,6 +64,7 @@ pub enum Unmet<'a> {
 
 /// What a condition counts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum Counted {
     Leaders,
     InFlight(MessageFilter),

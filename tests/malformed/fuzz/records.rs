@@ -32,8 +32,7 @@ fn any_cluster_file_is_refused_or_survives_printing() {
 
 /// A snapshot with one key, and the address of s2.
 pub fn snapshot_file() -> Vec<u8> {
-    let mut members =
-        encode_members(Members { voters: NodeSet::first(2), learners: NodeSet::EMPTY });
+    let mut members = encode_members(Members::new(NodeSet::first(2), NodeSet::EMPTY));
     *members.last_mut().expect("it ends with the count of learners") = 0x80;
     let mut bytes = snapshot::HEADER.to_vec();
     let mut frame = |numbers: [u64; 2], rest: &[&[u8]]| {

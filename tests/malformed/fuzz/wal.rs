@@ -110,7 +110,8 @@ fn recovery_of_any_bytes_gives_a_consistent_verdict() {
                     assert!(reading.proven <= reading.length);
                     assert!(strictness != Strictness::Strict || reading.findings.is_empty());
                     let kept = cut(&bytes, &reading);
-                    let expected = WalContents { torn_bytes: 0, ..*reading };
+                    let mut expected = *reading;
+                    expected.torn_bytes = 0;
                     assert_eq!(opened(&kept, strictness), Some(expected));
                 }
                 Err(damage) => {

@@ -20,7 +20,7 @@ pub fn snapshot() -> Snapshot {
     let mut store = Store::default();
     store.apply(Index(2), &Command::Set { key: b"k", value: b"v" });
     store.record_applied(Serial { client: 7, number: 3 }, Index(2));
-    let members = Members { voters: NodeSet::first(3), learners: NodeSet::EMPTY };
+    let members = Members::new(NodeSet::first(3), NodeSet::EMPTY);
     Snapshot::new(position(2, 1), members, store)
 }
 

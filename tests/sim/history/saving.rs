@@ -359,7 +359,7 @@ fn a_long_action_can_be_saved_while_it_runs_and_after_it_is_stopped() {
     for line in ["tick 1000000", "step 1000000"] {
         simulation.queue_line(line).expect("right");
         simulation.work(60_000);
-        assert!(simulation.history().keyframes().len() > 2);
+        assert!(simulation.history().keyframes().count() > 2);
         assert_saves(&simulation);
         simulation.stop();
         assert_saves(&simulation);

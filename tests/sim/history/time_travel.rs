@@ -160,9 +160,9 @@ fn a_branch_can_start_in_the_middle_of_an_action() {
 fn a_long_history_can_seek_to_any_tick_from_its_keyframes() {
     let mut simulation = after(&["elect s1; tick 20", "load 2", "tick 20000"]);
     assert!(
-        simulation.history().keyframes().len() > 10,
+        simulation.history().keyframes().count() > 10,
         "{}",
-        simulation.history().keyframes().len()
+        simulation.history().keyframes().count()
     );
     let end = state_text(&simulation);
     for tick in [15_000, 3, 9_999, 20_020, 1] {
@@ -177,7 +177,7 @@ fn a_long_history_can_seek_to_any_tick_from_its_keyframes() {
 
 #[test]
 fn going_back_now_and_then_does_not_reduce_the_number_of_keyframes() {
-    let copies = |simulation: &Simulation| simulation.history().keyframes().len();
+    let copies = |simulation: &Simulation| simulation.history().keyframes().count();
     let mut simulation = after(&["elect s1"]);
     for _ in 0..100 {
         simulation.queue_line("tick 200").expect("right");
@@ -217,7 +217,7 @@ fn a_run_that_fills_its_memory_drops_keyframes_and_then_stops() {
     let filled = loop {
         guard.count();
         simulation.work(1000);
-        most = most.max(simulation.history().keyframes().len());
+        most = most.max(simulation.history().keyframes().count());
         if let Some(full) = simulation.stop_if_full() {
             break full.bytes;
         }
@@ -258,10 +258,10 @@ fn a_running_clock_stops_when_memory_is_full() {
 #[test]
 fn memory_grows_linearly_because_keyframes_share_their_data() {
     let mut simulation = after(&["elect s1; settle", "load 1", "tick 10000"]);
-    let (copies, bytes) = (simulation.history().keyframes().len(), simulation.history().bytes());
+    let (copies, bytes) = (simulation.history().keyframes().count(), simulation.history().bytes());
     simulation.queue_line("tick 30000").expect("right");
     simulation.run_until_idle();
-    assert!(simulation.history().keyframes().len() > 3 * copies);
+    assert!(simulation.history().keyframes().count() > 3 * copies);
     assert!(
         simulation.history().bytes() < 5 * bytes,
         "{bytes} and then {}",

@@ -19,6 +19,7 @@ pub const NOOP: [u8; 1] = [3];
 
 /// A leader commits up to an entry from its own term that is on a majority of disks. A follower commits as far as its
 /// leader says, but not beyond what the append has checked. Nothing else raises `commitIndex` (Figure 2).
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
     demand!(
         from == s.commit && to > from && to <= s.memory.last_index(),
@@ -63,6 +64,7 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
                 s.id
             );
         }
+        other => panic!("the second Raft does not know {other:?}"),
     }
     s.commit = to;
     Ok(())
@@ -70,6 +72,7 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
 
 /// A leader may not commit an entry that only a minority has. An entry from an earlier term must wait for one from the
 /// leader's own term, however many copies it has (§5.4.2).
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn hold_commit(
     s: &Server,
     index: u64,
@@ -83,6 +86,7 @@ pub fn hold_commit(
     let is_true = match why {
         CommitHold::Minority { needed } => !is_held && s.is_least_majority(needed),
         CommitHold::OldTerm { current } => is_held && there < s.term() && current.0 == s.term(),
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(
         s.role == Role::Leader && there == term && index > s.commit && is_true,

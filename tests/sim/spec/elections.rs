@@ -134,6 +134,7 @@ pub fn grant_vote(s: &mut Server, to: u64, term: u64, ends: [LogPosition; 2]) ->
 
 /// A vote is refused for only three reasons: the request has a lower term, the server has voted for a different
 /// candidate, or the candidate's log is behind (Figure 2).
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn deny_vote(s: &mut Server, to: u64, term: u64, why: VoteDenial) -> Verdict {
     let claimed = asked_by(s, to)?;
     demand!(term == s.term(), "s{} denies in term {term}, but is in term {}", s.id, s.term());
@@ -144,6 +145,7 @@ pub fn deny_vote(s: &mut Server, to: u64, term: u64, why: VoteDenial) -> Verdict
             theirs == s.term() && s.memory.vote == Some(other.0) && other.0 != to
         }
         VoteDenial::LogBehind { .. } => theirs == s.term() && !is_up_to_date(claimed, s),
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(
         is_true,
@@ -208,6 +210,7 @@ pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
 
 /// A vote reply is ignored if it has a lower term (as in the TLA+ specification), if there is no campaign, or if its
 /// sender is not a voter or was already counted.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteIgnoreReason) -> Verdict {
     let packet = s.heard(from)?;
     let Body::Vote { granted } = packet.body else {
@@ -223,6 +226,7 @@ pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteIgnoreReason)
             packet.term == s.term() && granted && !s.electors().contains(&from)
         }
         VoteIgnoreReason::Repeated => packet.term == s.term() && granted && s.votes.contains(&from),
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(
         is_true && term == packet.term,
@@ -290,6 +294,7 @@ pub fn adopt_term(s: &mut Server, [from, to]: [u64; 2], by: u64, kind: MessageKi
 
 /// A server steps down for a higher term, a lost quorum or its own removal. A candidate also does so on an append from
 /// its own term, which shows that a different server has won (§5.2).
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict {
     demand!(
         was == s.role && was != Role::Follower && term == s.term(),
@@ -317,6 +322,7 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
         }
         StepDown::NoQuorum { heard, needed } => prevote::loses_quorum(s, heard, needed)?,
         StepDown::Removed => members::retires(s)?,
+        other => panic!("the second Raft does not know {other:?}"),
     }
     s.timer_earned |= was == Role::Leader;
     s.role = Role::Follower;

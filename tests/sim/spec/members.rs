@@ -107,7 +107,7 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
         s.id
     );
     let set = |ids: &Ids| ids.iter().map(|id| NodeId(*id)).collect();
-    Ok(encode_members(Members { voters: set(&voters), learners: set(&learners) }))
+    Ok(encode_members(Members::new(set(&voters), set(&learners))))
 }
 
 fn has_committed_own(s: &Server) -> bool {
@@ -115,6 +115,7 @@ fn has_committed_own(s: &Server) -> bool {
 }
 
 /// Whether `why` is a true reason to refuse the change.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
     let id = change.node.0;
     let is_open = s.changed_at <= s.commit && has_committed_own(s);
@@ -146,6 +147,7 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
             }
             ChangeDenial::Silent { node } => is_promotion(node),
             ChangeDenial::UsedName { .. } => false,
+            other => panic!("the second Raft does not know {other:?}"),
         }
 }
 
@@ -159,6 +161,7 @@ pub fn refuse(s: Option<&Server>, change: MemberChange, outcome: &Outcome) -> Op
 }
 
 /// A server without a vote starts no election.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn cannot_campaign(s: &Server, why: CampaignDenial) -> bool {
     !s.may_campaign()
         && match why {
@@ -166,6 +169,7 @@ pub fn cannot_campaign(s: &Server, why: CampaignDenial) -> bool {
             CampaignDenial::New => s.voters.is_empty(),
             CampaignDenial::Removed => !s.voters.is_empty() && !s.learners.contains(&s.id),
             CampaignDenial::Leads | CampaignDenial::StaleTerm { .. } => false,
+            other => panic!("the second Raft does not know {other:?}"),
         }
 }
 

@@ -4,6 +4,8 @@
 //! It sees the servers' events, the messages in flight, and the observable state. It shares no logic with
 //! `granary::node`: [`state`] is plain sets and maps, and each rule is one function that states its requirement in our
 //! own words and cites the paper. An illegal event, an unmet obligation or a differing state is rejected with a message.
+//!
+//! A match that must name every event or reason denies `wildcard_enum_match_arm`, so Clippy reports a new variant.
 
 /// Rejects the event with the given message unless the condition holds.
 macro_rules! demand {

@@ -21,6 +21,7 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
         *left -= 1;
         demand!(*left > 0, "s{} was to crash before this message", s.id);
     }
+    #[deny(clippy::wildcard_enum_match_arm)]
     let answer = match brief {
         MessageSummary::Append { prev, count, commit } => {
             return send_append(s, (to, term), prev, [count, commit.0, 0]);
@@ -52,6 +53,7 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
         MessageSummary::SnapshotReply(match_index) => {
             Body::Installed { match_index: match_index.0 }
         }
+        other => panic!("the second Raft does not know {other:?}"),
     };
     let round = match brief {
         MessageSummary::RoundReply { round, .. } => round,
@@ -118,6 +120,7 @@ pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
 }
 
 /// A message is lost. If the reason can be checked, it must be true.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn lose(spec: &mut Spec, number: u64, why: Loss) -> Verdict {
     let Some(packet) = spec.messages.remove(&number) else {
         return Err(format!("m{number} is lost, but was not under way"));
@@ -126,6 +129,7 @@ pub fn lose(spec: &mut Spec, number: u64, why: Loss) -> Verdict {
         Loss::Cut => spec.cut.contains(&(packet.from, packet.to)),
         Loss::Down => spec.servers.get(&packet.to).is_some_and(|s| !s.up),
         Loss::Chance | Loss::Rule | Loss::QueueFull | Loss::Dropped => true,
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(is_true, "m{number} is lost ({why:?}), but has no such reason");
     spec.lost_last = Some((number, packet));
@@ -158,6 +162,7 @@ pub fn set_cut(spec: &mut Spec, from: &[NodeId], to: &[NodeId], cut: bool) {
     }
 }
 
+#[deny(clippy::wildcard_enum_match_arm)]
 fn packet_of(envelope: &Envelope) -> Packet {
     let body = match &envelope.message {
         Message::RequestVote(request) | Message::RequestVoteInTransfer(request) => Body::Ask {
@@ -189,10 +194,14 @@ fn packet_of(envelope: &Envelope) -> Packet {
         Message::InstallSnapshotReply { match_index } => {
             Body::Installed { match_index: match_index.0 }
         }
+        other => panic!("the second Raft does not know {other:?}"),
     };
-    let round = match envelope.message {
-        Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } => round,
-        _ => 0,
+    let round = if let Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } =
+        envelope.message
+    {
+        round
+    } else {
+        0
     };
     Packet { from: envelope.from.0, to: envelope.to.0, term: envelope.term.0, body, round }
 }

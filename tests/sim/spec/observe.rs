@@ -292,6 +292,7 @@ impl Spec {
         }
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn of_node(&mut self, node: u64, event: &Event, cause: Cause) -> Verdict {
         let Some(s) = self.servers.get_mut(&node) else {
             return Err(format!("there is no s{node}"));
@@ -353,6 +354,7 @@ impl Spec {
             Event::ReadWaits { .. } | Event::ReadProved { .. } => {
                 reads::event(s, event, reads::new_read(cause, &mut self.open))
             }
+            other => panic!("the second Raft does not know {other:?}"),
         }
     }
 
@@ -482,6 +484,7 @@ fn of_leaders(s: &mut Server, event: &Event, cause: Cause) -> Verdict {
 }
 
 /// Events of a server's process, clock and disk.
+#[deny(clippy::wildcard_enum_match_arm)]
 fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> Verdict {
     match fact {
         Fact::Written { save, hard_state, .. } => {
@@ -544,6 +547,7 @@ fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> 
         | Fact::Set(_)
         | Fact::LoadSet { .. }
         | Fact::RuleSet { .. } => return Err(format!("{fact:?} is about no process")),
+        other => panic!("the second Raft does not know {other:?}"),
     }
     Ok(())
 }

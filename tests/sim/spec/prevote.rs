@@ -20,11 +20,10 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
         Event::PrevoteGranted { to, term, mine, theirs } => {
             let shown = asked_about(s, to.0, term.0)?;
             elections::is_own_end(s, mine)?;
+            let may_grant = term.0 > s.term() && !hears_leader(s);
+            let is_shown = shown == (theirs.index.0, theirs.term.0);
             demand!(
-                shown == (theirs.index.0, theirs.term.0)
-                    && term.0 > s.term()
-                    && !hears_leader(s)
-                    && elections::is_up_to_date(shown, s),
+                may_grant && is_shown && elections::is_up_to_date(shown, s),
                 "s{} would vote for {to} in term {term}, and may not",
                 s.id
             );
@@ -33,10 +32,12 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
         }
         Event::PrevoteDenied { to, term, why } => {
             let shown = asked_about(s, to.0, term.0)?;
+            #[deny(clippy::wildcard_enum_match_arm)]
             let is_true = match why {
                 PrevoteDenial::OldTerm { mine } => mine.0 == s.term() && term.0 <= mine.0,
                 PrevoteDenial::HearsLeader(heard) => is_heard(s, heard),
                 PrevoteDenial::LogBehind { .. } => !elections::is_up_to_date(shown, s),
+                other => panic!("the second Raft does not know {other:?}"),
             };
             demand!(is_true, "s{} would not vote for {to}, but {why:?} is not so", s.id);
             answer(s, to.0, term.0, false);
@@ -61,6 +62,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
         Event::PrevoteIgnored { from, term, why } => {
             let (asked, granted) = answered(s, from.0)?;
             let is_asking = s.role == Role::PreCandidate;
+            #[deny(clippy::wildcard_enum_match_arm)]
             let is_true = match why {
                 PrevoteIgnoreReason::NotAsking => !is_asking,
                 PrevoteIgnoreReason::OtherTerm { asks } => {
@@ -69,6 +71,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
                 PrevoteIgnoreReason::Repeated => is_asking && granted && s.votes.contains(&from.0),
                 PrevoteIgnoreReason::NoVote => is_asking && granted && !s.voters.contains(&from.0),
                 PrevoteIgnoreReason::NewerTerm => false,
+                other => panic!("the second Raft does not know {other:?}"),
             };
             demand!(is_true && asked == term.0, "s{} ignored {from}, but {why:?} is not so", s.id);
             s.settle();

@@ -107,6 +107,7 @@ pub fn already_held(s: &Server, first: u64, last: u64) -> Verdict {
 
 /// An append is rejected if it has a lower term, or if the log has no entry with `prevLogTerm` at `prevLogIndex` (Figure
 /// 2). The hint follows the end of §5.3: the conflicting term, and its first index in this log.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn refuse_append(s: &mut Server, from: u64, prev: LogPosition, why: AppendDenial) -> Verdict {
     let theirs = s.heard(from)?.term;
     let append = append_of(s, from)?;
@@ -127,6 +128,7 @@ pub fn refuse_append(s: &mut Server, from: u64, prev: LogPosition, why: AppendDe
             let is_true = there == Some(mine.0) && mine.0 != append.prev_term;
             (is_true, mine.0, first_of_run(s, append.prev_index))
         }
+        other => panic!("the second Raft does not know {other:?}"),
     };
     let is_stale = matches!(why, AppendDenial::StaleTerm { .. });
     demand!(
@@ -296,18 +298,19 @@ pub fn hold_back(s: &Server, peer: u64, unanswered: u64, from: u64) -> Verdict {
 }
 
 /// A server discards a message that no correct server would send.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn implausible(s: &mut Server, from: u64, why: Implausible) -> Verdict {
     let packet = s.heard(from)?;
     let is_true = match why {
-        Implausible::MatchBeyondLog { claimed } => match packet.body {
-            Body::Ack { match_index, .. } => {
-                claimed.0 == match_index && match_index > s.memory.last_index()
-            }
-            _ => false,
-        },
+        Implausible::MatchBeyondLog { claimed } => {
+            let is_claimed =
+                matches!(packet.body, Body::Ack { match_index, .. } if match_index == claimed.0);
+            is_claimed && claimed.0 > s.memory.last_index()
+        }
         Implausible::NotAMember => !(1..=101).contains(&from) || from == s.id,
         Implausible::TermZero => packet.term == 0,
         Implausible::TermLeap { .. } | Implausible::EntryTerms => false,
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(is_true, "s{} throws a message of s{from} away ({why:?}), but it is sound", s.id);
     s.settle();

@@ -122,6 +122,7 @@ fn covered_by(s: &Server, from: u64, last: LogPosition) -> Result<(Vec<Entry>, I
 }
 
 /// A snapshot replaces the whole log if the log lacks its last entry, or has a different one at that index.
+#[deny(clippy::wildcard_enum_match_arm)]
 fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> Verdict {
     is_append_of_its_term(s, from)?;
     let (entries, everyone) = covered_by(s, from, last)?;
@@ -130,6 +131,7 @@ fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> 
         SnapshotCause::TooShort { end } => there.is_none() && end.0 == s.memory.last_index(),
         SnapshotCause::Conflict { mine } => there == Some(mine.0) && mine != last.term,
         SnapshotCause::Held => false,
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(
         s.role == Role::Follower && last.index.0 > s.commit && is_true,
@@ -146,6 +148,7 @@ fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> 
 }
 
 /// A snapshot is ignored if the log has everything that it covers, or if it comes from a stale leader.
+#[deny(clippy::wildcard_enum_match_arm)]
 fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotIgnoreReason) -> Verdict {
     covered_by(s, from, last)?;
     let (theirs, index) = (s.heard(from)?.term, last.index.0);
@@ -159,6 +162,7 @@ fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotIgnoreReaso
         SnapshotIgnoreReason::Held => {
             theirs == s.term() && index > s.commit && s.memory.term_at(index) == Some(last.term.0)
         }
+        other => panic!("the second Raft does not know {other:?}"),
     };
     demand!(is_true, "s{} keeps its log ({why:?}), but has no such reason", s.id);
     if matches!(why, SnapshotIgnoreReason::StaleTerm { .. }) {

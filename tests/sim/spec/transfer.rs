@@ -52,6 +52,7 @@ fn is_known_of(s: &Server, to: NodeId, matched: Index, last: Index) -> Verdict {
 }
 
 /// A server declines to campaign only if it already leads, has no vote, or was asked by a stale leader.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn campaign_refused(s: &mut Server, term: u64, why: CampaignDenial, by_hand: bool) -> Verdict {
     demand!(term == s.term(), "s{} is in term {}, not {term}", s.id, s.term());
     match why {
@@ -72,6 +73,7 @@ pub fn campaign_refused(s: &mut Server, term: u64, why: CampaignDenial, by_hand:
             );
             s.settle();
         }
+        other => panic!("the second Raft does not know {other:?}"),
     }
     Ok(())
 }

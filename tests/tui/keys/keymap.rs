@@ -187,11 +187,16 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
     for app in sample_apps() {
         let moment = app.view();
         assert_eq!(press(Key::ctrl('c'), &moment), Some("quit"));
-        assert_eq!(press(Key::ctrl('z'), &moment), Some("suspend"));
+        let is_editing = moment.key_modes().contains(&Mode::Editor);
+        assert_eq!(
+            press(Key::ctrl('z'), &moment),
+            Some(if is_editing { "undo" } else { "suspend" })
+        );
         let esc = meaning(Key::plain(KeyCode::Esc), &moment).expect("Esc has a meaning");
         let is_open = moment.top_pane().is_some()
             || moment.is_typing()
             || moment.playing_as.is_some()
+            || !app.ui.follows_newest
             || app.ui.focused_pane() == Pane::Network;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
@@ -236,8 +241,8 @@ fn page_keys_turn_the_texts_of_a_play() {
 }
 
 #[test]
-fn the_prompt_can_be_opened_in_every_mode() {
-    for app in sample_apps().into_iter().filter(|app| app.ui.prompt.is_none()) {
+fn the_prompt_can_be_opened_in_every_mode_without_a_text_field() {
+    for app in sample_apps().into_iter().filter(|app| !app.view().is_typing()) {
         let opened = press(Key::char(':'), &app.view());
         assert_eq!(opened, Some("command"), "{:?}", app.ui.top_pane());
     }

@@ -202,7 +202,7 @@ fn a_run_with_invisible_characters_is_copied_with_escapes() {
     let mut window = elected(3);
     let request = window.type_at("c", "k=\"a\u{202e}b\"").keys("Enter").press(Key::char('y'));
     assert!(
-        matches!(&request, LoopRequest::Copy(text) if text.contains(r"a\u{202e}b")),
+        matches!(&request, LoopRequest::Copy(text) if text.contains(r"\u{202e}b") && text.is_ascii()),
         "{request:?}"
     );
 }

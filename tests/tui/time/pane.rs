@@ -16,9 +16,13 @@ fn the_time_pane_is_shown_by_default_only_on_large_screens_and_v_shows_and_hides
     {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         assert_eq!(has_time(window.line("tick 20")), at_first, "{size:?}");
-        // States, which comes after Time, has the same pane.
-        for is_shown in [true, !at_first, at_first] {
-            assert_eq!(has_time(window.keys("v")), is_shown, "{size:?}");
+        let mut cycle = [Some(Pane::Time), Some(Pane::States), None];
+        cycle.rotate_left(usize::from(at_first));
+        for expected in cycle {
+            let layout = window.keys("v").layout();
+            let shown =
+                [Pane::Time, Pane::States].into_iter().find(|it| layout.place(*it).is_some());
+            assert_eq!(shown, expected, "{size:?}");
         }
         let mut lesson = TestWindow::shipped("lessons/first-election").sized(size.0, size.1);
         assert!(!has_time(lesson.keys("PgDn")), "{size:?}");

@@ -161,7 +161,16 @@ fn window_commands_parse_complete_and_do_not_clash_with_play_verbs() {
     for &(own, _, does) in WINDOW_VERBS {
         assert!(verbs().all(|verb| verb.word != own), "{own}");
         assert!(does.ends_with('.'));
-        assert!(read(own).is_some(), "{own}");
+        let mut window = TestWindow::of(3);
+        let error = window.line(own).app.ui.prompt.as_ref().map(|prompt| prompt.error().to_owned());
+        let unknown = TestWindow::of(3)
+            .line("qqqq")
+            .app
+            .ui
+            .prompt
+            .as_ref()
+            .map(|it| it.error().replace("qqqq", own));
+        assert!(unknown.is_some() && error != unknown, "{own}: {error:?}");
         let offered = complete(&own[..2], 2, 5);
         assert!(offered.iter().any(|found| found.text == own));
     }

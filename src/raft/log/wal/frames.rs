@@ -9,6 +9,7 @@ use super::HEADER;
 
 /// A frame with a good checksum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct WalFrame<'a> {
     /// Where it begins, in bytes from the file's start.
     pub at: u64,

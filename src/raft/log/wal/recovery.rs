@@ -37,6 +37,7 @@ pub enum Recovery {
 
 /// The recovered contents of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct WalContents {
     pub hard_state: HardState,
     pub log: RaftLog,

@@ -25,6 +25,7 @@ pub struct WalCorruption {
 /// The kind of corruption.
 // These messages must not change, because saved sessions store their hash. To reword one for users, add it to `reason`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
+#[non_exhaustive]
 pub enum CorruptionKind {
     #[error("wrong magic, this is not a log of Granary")]
     WrongMagic,
@@ -97,6 +98,7 @@ impl CorruptionKind {
 
 /// A rule of Raft that the writer of a record broke.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
+#[non_exhaustive]
 pub enum Breach {
     #[error("the term fell from {from} to {to}")]
     TermFell { from: Term, to: Term },

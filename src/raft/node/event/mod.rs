@@ -16,7 +16,7 @@ pub mod words;
 
 use super::role::Role;
 use super::rules::RuleName;
-use super::rules::prevote::LeaderContact;
+pub use super::rules::prevote::LeaderContact;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::transport::MessageKind;
@@ -27,10 +27,11 @@ pub use reasons::{
 };
 use serde::{Serialize, Serializer};
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
-pub use words::{Sentence, Wording};
+pub use words::{Actor, Sentence, Wording};
 
 /// An event, with the disabled rule that caused it, if any.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Decision {
     pub event: Event,
     /// The rule that is off and would have decided otherwise.
@@ -41,8 +42,9 @@ pub struct Decision {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, EnumDiscriminants)]
 #[serde(untagged)]
 #[strum_discriminants(name(EventKind), doc = "The kinds of events of a node.")]
-#[strum_discriminants(derive(EnumMessage, IntoStaticStr, VariantArray))]
+#[strum_discriminants(derive(EnumMessage, IntoStaticStr, VariantArray), non_exhaustive)]
 #[strum_discriminants(strum(serialize_all = "kebab-case"))]
+#[non_exhaustive]
 pub enum Event {
     /// A server started an election.
     Campaign {

@@ -18,6 +18,7 @@ use strum::IntoStaticStr;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum ChangeDenial {
     /// The previous change is not committed.
     #[strum(serialize = "change-pending")]
@@ -85,6 +86,7 @@ impl ChangeDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum MembersCause {
     /// It appended the change as leader.
     Appended,
@@ -115,6 +117,7 @@ impl MembersCause {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum AppendDenial {
     /// It is from a lower term.
     StaleTerm {
@@ -156,6 +159,7 @@ impl AppendDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum AckIgnoreReason {
     /// The reply is from a lower term.
     OldTerm,
@@ -193,6 +197,7 @@ impl AckIgnoreReason {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CommitCause {
     /// The leader counted copies.
     Counted {
@@ -232,6 +237,7 @@ impl CommitCause {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CommitHold {
     /// Too few servers are known to have the entry on disk.
     Minority {
@@ -263,6 +269,7 @@ impl CommitHold {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum ReadHold {
     /// The commit of an entry from the leader's own term. Until then its commit index may be behind.
     OwnTerm {
@@ -297,6 +304,7 @@ impl ReadHold {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum SnapshotCause {
     /// The log ended before the snapshot's last entry.
     TooShort {
@@ -336,6 +344,7 @@ impl SnapshotCause {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum SnapshotIgnoreReason {
     /// It is from a lower term.
     StaleTerm {
@@ -375,6 +384,7 @@ impl SnapshotIgnoreReason {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Implausible {
     /// A term more than 2^32 above the node's own, or above [`crate::raft::ids::TERM_MAX`].
     TermLeap { theirs: Term },

@@ -5,6 +5,7 @@ use crate::raft::log::LogPosition;
 
 /// What happened, and why. Unless `what` names a subject, the subject is the server on which the event happened.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Sentence {
     /// What happened: `votes for s1 in term 3`.
     pub what: String,

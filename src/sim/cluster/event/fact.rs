@@ -30,6 +30,7 @@ use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
 #[strum_discriminants(name(FactKind), doc = "The kinds of events around the nodes.")]
 #[strum_discriminants(derive(EnumMessage, IntoStaticStr, VariantArray))]
 #[strum_discriminants(strum(serialize_all = "kebab-case"))]
+#[non_exhaustive]
 pub enum Fact {
     /// A server did, refused or could not do something.
     Node(Event),

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 /// A message's contents, without its entries.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum MessageSummary {
     /// A vote request, with the end of the candidate's log.
     Vote(LogPosition),

@@ -62,6 +62,7 @@ impl ClusterEvent {
 
 /// The trigger of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Cause {
     /// Done "by hand": an [`Action`](super::Action) from a user, a play or the fuzzer.
     Hand,
@@ -78,6 +79,7 @@ pub enum Cause {
 /// The reason that a message was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Loss {
     /// Random loss.
     Chance,
@@ -98,6 +100,7 @@ pub enum Loss {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CrashKind {
     /// All unsynced data is lost.
     Plain,
@@ -122,6 +125,7 @@ pub enum CrashKind {
 
 /// A crash that is scheduled for a later write or send.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum ArmedCrash {
     /// After the next save is written, before it is synced.
     AtSync,
@@ -133,6 +137,7 @@ pub enum ArmedCrash {
 
 /// A setting that can change while the cluster runs. Add new variants last: saved trace hashes depend on the order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Setting {
     /// The minimum and maximum message delay, in ticks.
     Delay(u64, u64),
@@ -152,6 +157,7 @@ pub enum Setting {
 
 /// One row of [`EVENTS`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct EventRow {
     /// The keyword for this kind of event.
     pub word: &'static str,

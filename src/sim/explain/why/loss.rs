@@ -11,7 +11,7 @@ use crate::raft::ids::{Index, Term};
 use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::Envelope;
-use crate::sim::check::StartDoubt;
+use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::Facts;
 use crate::sim::explain::logs::{LogEnd, LogTree, is_from_former_leader, joined};

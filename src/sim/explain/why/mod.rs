@@ -28,6 +28,7 @@ use ahead::{EventFilter, Lookahead, Suggestion};
 
 /// A question about the current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum WhyQuestion {
     /// Why does this node not lead?
     NotLeader(NodeId),
@@ -60,6 +61,7 @@ impl EventHistory for Vec<ClusterEvent> {
 
 /// An answer: reasons, what is missing, and what could be done.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct Answer {
     pub question: String,
     pub kind: AnswerKind,
@@ -73,6 +75,7 @@ pub struct Answer {
 
 /// What the reasons of an [`Answer`] say.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub enum AnswerKind {
     /// Why something is so.
     #[default]
@@ -83,6 +86,7 @@ pub enum AnswerKind {
 
 /// One reason in an [`Answer`].
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Reason {
     /// A sentence, with the numbers behind it.
     pub text: String,
@@ -106,6 +110,7 @@ impl Reason {
 
 /// A suggested next step: statements of the play language, and their result.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct NextStep {
     /// The statements: `restart s3`, `heal; elect s2`, or `tick` if waiting is enough.
     pub statement: String,

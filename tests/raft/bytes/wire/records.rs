@@ -41,7 +41,7 @@ fn a_session_command_is_prefixed_with_its_client_and_number() {
 #[test]
 fn a_configuration_lists_voters_and_learners_in_order() {
     let set = |nodes: &[u64]| nodes.iter().map(|node| NodeId(*node)).collect();
-    let members = Members { voters: set(&[1, 3]), learners: set(&[101]) };
+    let members = Members::new(set(&[1, 3]), set(&[101]));
     let bytes = encode_members(members);
     let said = "05 02000000 0100000000000000 0300000000000000 01000000 6500000000000000";
     assert_eq!(bytes, hex(said));

@@ -96,7 +96,7 @@ fn a_chain_stays_the_same_after_a_long_run() {
     let commit = newest(&simulation, "commit").id;
     let (early, sent) = (simulation.causes_of(commit), simulation.effects_of(commit));
     run_lines(&mut simulation, &["load 2", "tick 9000"]);
-    assert!(simulation.history().keyframes().len() > 4);
+    assert!(simulation.history().keyframes().count() > 4);
     assert_eq!(simulation.causes_of(commit), early);
     assert_eq!(simulation.effects_of(commit), sent);
 }
@@ -108,7 +108,7 @@ fn a_long_held_message_still_traces_back_to_its_sending() {
         &mut simulation,
         &["hold s1->s3 append", "submit s1 set x 1", "tick 9000", "deliver s1->s3 append"],
     );
-    assert!(simulation.history().keyframes().len() > 4);
+    assert!(simulation.history().keyframes().count() > 4);
     let told = words(&simulation.causes_of(newest(&simulation, "taken").id));
     assert_eq!(told[..4], ["s3 delivered", "s1 sent", "s1 appended", "s1 asked"]);
 }

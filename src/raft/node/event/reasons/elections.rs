@@ -11,6 +11,7 @@ use strum::IntoStaticStr;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CampaignCause {
     /// Its election timeout ran out.
     Timeout {
@@ -54,6 +55,7 @@ impl CampaignCause {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CampaignDenial {
     /// It leads already.
     Leads,
@@ -96,6 +98,7 @@ impl CampaignDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum TransferEnd {
     /// The successor did not win in time.
     GivenUp,
@@ -116,6 +119,7 @@ impl TransferEnd {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum VoteDenial {
     /// The request is from a lower term.
     StaleTerm {
@@ -159,6 +163,7 @@ impl VoteDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum VoteIgnoreReason {
     /// The reply is from a lower term.
     OldTerm,
@@ -195,6 +200,7 @@ impl VoteIgnoreReason {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum PrevoteDenial {
     /// The server is already in the proposed term, or in a higher one.
     OldTerm { mine: Term },
@@ -251,6 +257,7 @@ impl LeaderContact {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum PrevoteIgnoreReason {
     /// The node is no longer a pre-candidate.
     NotAsking,
@@ -294,6 +301,7 @@ impl PrevoteIgnoreReason {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
 pub enum StepDown {
     /// A message from a higher term.
     NewerTerm {

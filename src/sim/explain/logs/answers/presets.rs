@@ -3,9 +3,9 @@
 use super::MODEL;
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::Role;
-use crate::sim::check::StartDoubt;
 use crate::sim::cluster::Setup;
 use crate::sim::cluster::settings::Preset;
+use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::explain::logs::model::given::{GivenState, GivenVote, SERVERS_MAX};
 use crate::sim::explain::logs::model::tree::{LogEnd, LogTree};
 use crate::sim::explain::logs::solver::constraints::Constraints;
