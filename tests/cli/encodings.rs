@@ -130,10 +130,37 @@ fn utf_16_without_a_mark_is_refused_by_name_at_its_line() {
 #[test]
 fn the_judge_skips_nul_bytes_in_an_ordinary_log() {
     let trace = run(&["run", "--messages", "rules/one-vote-per-term"]).out;
-    let with_nuls = format!("\0\0\0\ndebug: value \0 read\n{trace}");
+    let with_nuls = format!("\0\0\0\ndebug: applying {{\0\0\0\x01 5}}\n{trace}");
     let folder = Folder::with(&[("file", with_nuls.as_bytes())]);
     let ran = run(&["judge", &folder.path_string("file")]);
     assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
+}
+
+/// PowerShell's `>` writes UTF-16, and other shells append UTF-8.
+#[test]
+fn the_judge_refuses_utf_8_that_was_appended_to_utf_16() {
+    let trace = run(&["run", "--messages", "rules/one-vote-per-term"]).out;
+    let (first, rest) = trace.split_once('\n').expect("it has several lines");
+    let start: Vec<u8> =
+        format!("\u{feff}{first}\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for prefix in ["", " "] {
+        let folder =
+            Folder::with(&[("file", &[&start, prefix.as_bytes(), rest.as_bytes()].concat())]);
+        let ran = run(&["judge", &folder.path_string("file")]);
+        let text = ran.out + &ran.err;
+        assert!(ran.code == 2 && text.contains("UTF-8 was appended"), "{text}");
+    }
+}
+
+#[test]
+fn an_unfinished_escape_sequence_hides_no_record_from_the_judge() {
+    let trace = run(&["run", "--messages", "rules/one-vote-per-term"]).out;
+    for prefix in ["\x1b", "\x1b ", "\x1b]0;title ", "\x1bP", "\x1b[3"] {
+        let prefixed: Vec<_> = trace.lines().map(|line| format!("{prefix}{line}\n")).collect();
+        let folder = Folder::with(&[("file", prefixed.concat().as_bytes())]);
+        let ran = run(&["judge", &folder.path_string("file")]);
+        assert_eq!(ran.code, 1, "{prefix:?}: {}{}", ran.out, ran.err);
+    }
 }
 
 #[test]

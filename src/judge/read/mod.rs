@@ -407,15 +407,17 @@ fn unquoted(rest: &str) -> Option<(String, usize)> {
     Some((value.as_str()?.to_owned(), length_without_added_quote))
 }
 
+/// Keys by which a trace line is recognised without parsing it.
+const MARKERS: [&str; 6] =
+    ["\"raft\":", "\"raft\\\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
+
 /// Whether a fragment of invalid JSON, from one opening brace to the next, looks like part of a trace line.
 fn is_piece_of_trace(piece: &str) -> bool {
-    let markers =
-        ["\"raft\":", "\"raft\\\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
     let piece = piece.trim_end();
     let is_beginning = piece.len() > 1 && "{\"raft\":".starts_with(piece);
     is_beginning
         || piece.ends_with("\"body\":")
-        || markers.iter().any(|marker| piece.contains(marker))
+        || MARKERS.iter().any(|marker| piece.contains(marker))
 }
 
 /// Why a line is refused before it is parsed.
@@ -431,19 +433,42 @@ fn line_error(bytes: &[u8], line: TraceLine) -> Option<String> {
         {
             "this file is compressed; unpack it first"
         }
-        // An object in UTF-16 would be skipped unread. Other NUL bytes occur in ordinary logs, such as truncated ones.
-        _ if has_byte(bytes, 0) && bytes.windows(2).any(|pair| pair == b"{\0") => NUL_ERROR,
+        // Refuse an object in UTF-16, which would be skipped silently. Allow other NUL bytes: truncated logs have them.
+        _ if has_byte(bytes, 0) && bytes.windows(4).any(begins_utf16_object) => NUL_ERROR,
+        _ if hides_utf8_trace(bytes) => {
+            "UTF-8 was appended to this file in UTF-16: write the whole file in one encoding"
+        }
         _ => return None,
     };
     Some(why.to_owned())
 }
 
-/// The text without its escape sequences, such as those that colour it.
-pub fn without_colours(text: &str) -> Cow<'_, str> {
-    if has_byte(text.as_bytes(), 0x1b) { strip_str(text).to_string().into() } else { text.into() }
+/// Whether trace lines in UTF-8 were decoded as UTF-16, which makes them one line of mostly Chinese characters.
+fn hides_utf8_trace(bytes: &[u8]) -> bool {
+    if bytes.is_ascii() {
+        return false;
+    }
+    let undecoded: Vec<_> =
+        String::from_utf8_lossy(bytes).encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let undecoded = String::from_utf8_lossy(&undecoded);
+    MARKERS.iter().any(|marker| undecoded.contains(marker))
 }
 
-/// Every line passes here. Without an early exit, the compiler compares many bytes at once.
+fn begins_utf16_object(bytes: &[u8]) -> bool {
+    matches!(bytes, [b'{', 0, b'"' | b' ', 0])
+}
+
+/// The text without its escape sequences, such as those that colour it.
+pub fn without_colours(text: &str) -> Cow<'_, str> {
+    if !has_byte(text.as_bytes(), 0x1b) {
+        return text.into();
+    }
+    // An unfinished sequence must not swallow the object after it.
+    let pieces: Vec<_> = text.split('{').map(|piece| strip_str(piece).to_string()).collect();
+    pieces.join("{").into()
+}
+
+/// Runs on every line, so it has no early exit, which lets the compiler vectorise it.
 #[allow(clippy::needless_bitwise_bool)]
 fn has_byte(bytes: &[u8], wanted: u8) -> bool {
     bytes.iter().fold(false, |found, byte| found | (*byte == wanted))
