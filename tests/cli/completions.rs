@@ -61,6 +61,14 @@ const CASES: &[(&str, &str)] = &[
     ("help lang", "language"),
 ];
 
+/// Words that only the shell understands, and the file in the home folder that they name.
+const EXPANDED_CASES: &[(&str, &str)] = &[
+    ("run ~/mine.p", "mine.play"),
+    ("judge $HOME/mine.p", "mine.play"),
+    ("judge \"two w", "two words.log"),
+    ("run 'two w", "two words.log"),
+];
+
 /// Bash splits a word at `=`, and clap's engine does not join the parts again.
 const CASES_EXCEPT_BASH: &[(&str, &str)] =
     &[("--color=alw", "--color=always"), ("--color=never late-ap", "late-append")];
@@ -119,6 +127,11 @@ fn assert_completes(shell: &[&str], set_up: &str) {
         let has_last = ["", "/", "="].iter().any(|end| shown.contains(&format!("<{last}{end}>")));
         assert!(has_last, "{typed}: expected {last}:\n{shown}");
     }
+    for (typed, file) in EXPANDED_CASES {
+        let shown = enter(&format!("granary-tui {typed}\t\r"), "<done>");
+        let paths = [format!("{home}/{file}"), (*file).to_owned()];
+        assert!(paths.iter().any(|path| shown.contains(&format!("<{path}>"))), "{typed}:\n{shown}");
+    }
     pty.kill();
 }
 
@@ -159,12 +172,16 @@ fn fish_completes_each_word_by_its_place() {
         for typed in $argv; complete -C \"granary-tui $typed\"; echo '<done>'; end";
     let mut fish = clean_command("fish");
     fish.args(["--no-config", "-c", script, "--"]).args(cases.iter().map(|(typed, _)| typed));
+    fish.args(EXPANDED_CASES.iter().map(|(typed, _)| typed));
     let ran = fish.current_dir(folder.path("")).env("HOME", folder.path("")).output_or_timeout();
     let ran = ran.expect("it is installed");
     assert_eq!(String::from_utf8_lossy(&ran.stderr), "");
     let output = String::from_utf8_lossy(&ran.stdout);
     let answers: Vec<_> = output.split_terminator("<done>\n").collect();
-    assert_eq!(answers.len(), cases.len());
+    assert_eq!(answers.len(), cases.len() + EXPANDED_CASES.len());
+    for ((typed, file), answer) in EXPANDED_CASES.iter().zip(&answers[cases.len()..]) {
+        assert!(answer.contains(file), "{typed}: {answer}");
+    }
     for ((typed, last), answer) in cases.iter().zip(answers) {
         let word = typed.rsplit(' ').next().unwrap_or_default();
         let start = if typed.contains('\\') { "" } else { word };

@@ -18,10 +18,20 @@ use std::ffi::{OsStr, OsString};
 const VARIABLE: &str = "GRANARY_COMPLETE";
 const PROGRAM: &str = "granary-tui";
 
-/// From a folder of `$fpath`, zsh runs the script at the first Tab, which must then be answered too.
-const ZSH_AUTOLOAD: &str = r#"if [[ $funcstack[1] == _granary-tui ]]; then
-    _clap_dynamic_completer_granary_tui "$@"
-fi
+// The engine expands no variables and closes no quotes, and zsh would escape its `~`. These additions to its scripts
+// leave such words to the shell's own completion of files.
+const BASH_FILES: &str = r#"_granary_tui() {
+    if [[ $2 == \$* ]]; then compopt -o default 2> /dev/null; else _clap_complete_granary_tui "$@"; fi
+}
+"#;
+/// If zsh autoloads the script from `$fpath`, it does so at the first Tab, so the script must also complete that word.
+const ZSH_FILES: &str = r#"_granary-tui() {
+    if [[ $words[CURRENT] == [~\$\"\']* ]]; then _files; else _clap_dynamic_completer_granary_tui "$@"; fi
+}
+compdef _granary-tui granary-tui
+if [[ $funcstack[1] == _granary-tui ]]; then _granary-tui "$@"; fi
+"#;
+const FISH_FILES: &str = r#"complete -c granary-tui -F -n 'commandline -ct | string match -qr "^[\$\x22\x27]"'
 "#;
 
 /// Prints the script that sets up a shell's completions.
@@ -29,10 +39,11 @@ pub fn print(mut program: Command, shell: Shell) -> u8 {
     let script = match shell {
         // Without `-o filenames`, bash would not escape the spaces in a file's name.
         Shell::Bash => {
-            registration(&Bash).replace("complete -o", "complete -o filenames -o").into()
+            let script = registration(&Bash).replace("complete -o", "complete -o filenames -o");
+            (script.replace("-F _clap_complete_granary_tui", "-F _granary_tui") + BASH_FILES).into()
         }
-        Shell::Zsh => (registration(&Zsh) + ZSH_AUTOLOAD).into(),
-        Shell::Fish => registration(&Fish).into(),
+        Shell::Zsh => (registration(&Zsh) + ZSH_FILES).into(),
+        Shell::Fish => (registration(&Fish) + FISH_FILES).into(),
         // The others get a fixed list. The engine's script for PowerShell would evaluate the unfinished line.
         _ => {
             let mut script = Vec::new();
@@ -55,7 +66,7 @@ fn registration(shell: &dyn EnvCompleter) -> String {
 /// If a shell asks for the completions of `args`, prints them and returns the exit code.
 pub fn answer_shell(program: fn() -> Command, args: &[OsString]) -> Option<u8> {
     let engine = CompleteEnv::with_factory(|| with_completers(program(), &program())).var(VARIABLE);
-    // Without a folder, the engine offers no files. `Offers` finds the current one by itself.
+    // Pass no folder, so that the engine adds no files itself. `Offers` lists them.
     match engine.try_complete(args, None) {
         Ok(has_answered) => has_answered.then_some(SUCCESS),
         Err(error) => {
