@@ -72,6 +72,7 @@ pub struct OpenPlay {
 
 /// The outcome of a statement, for the user who asked for it.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum StatementOutcome {
     Done,
     /// The statement had no effect, for these reasons.

@@ -1,4 +1,4 @@
-//! What holds for every pane, including those that the released `Pane` cannot name.
+//! What holds for every pane.
 
 use crate::support::window::frame_text::blank;
 use crate::support::window::scenarios::{TWO_LEADERS, VIEWS, after};

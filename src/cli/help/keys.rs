@@ -1,4 +1,4 @@
-//! The window's key bindings as plain text, from `crate::tui::keymap`.
+//! The window's key bindings as plain text, from `crate::tui::app::bindings`.
 
 use crate::cli::wrap::wrapped;
 use crate::tui::app::bindings::BINDINGS;

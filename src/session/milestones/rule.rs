@@ -57,8 +57,29 @@ impl Rule<'_> {
             | Fact::Written { .. }
             | Fact::Durable { .. } => None,
             Fact::Repeated(_) | Fact::TailCut { .. } | Fact::ServerStarted => Some(Kind::Other),
-            // The rest are faults, their repairs and changes of settings.
-            _ => Some(Kind::Action),
+            Fact::Delayed { .. }
+            | Fact::Crashed { .. }
+            | Fact::Torn { .. }
+            | Fact::Restarted { .. }
+            | Fact::DamageFound { .. }
+            | Fact::Rotted { .. }
+            | Fact::Paused
+            | Fact::Resumed
+            | Fact::ClockSet { .. }
+            | Fact::TimeoutSet { .. }
+            | Fact::SyncSwitched { .. }
+            | Fact::CrashArmed(_)
+            | Fact::WasCut(_)
+            | Fact::Isolated { .. }
+            | Fact::Partitioned { .. }
+            | Fact::Healed(_)
+            | Fact::Held(_)
+            | Fact::Released(_)
+            | Fact::Losing(_)
+            | Fact::Keeping(_)
+            | Fact::Set(_)
+            | Fact::LoadSet { .. }
+            | Fact::RuleSet { .. } => Some(Kind::Action),
         }
     }
 

@@ -29,7 +29,8 @@ pub fn in_shell_quotes(text: &str) -> String {
 pub fn shell_word(file: &str) -> String {
     let is_plain =
         |character: char| character.is_alphanumeric() || SAFE_PUNCTUATION.contains(character);
-    let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
+    // zsh expands a word that begins with `=`.
+    let file = if file.starts_with(['-', '=']) { format!("./{file}") } else { file.to_owned() };
     if file.chars().all(is_plain) {
         return file;
     }

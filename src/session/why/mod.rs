@@ -22,7 +22,7 @@ use crate::sim::explain::Explanation;
 use crate::sim::explain::election::Election;
 use crate::sim::explain::facts::PastFaults;
 use crate::sim::explain::facts::{Committed, Facts};
-use crate::sim::explain::why::{Answer, EventHistory, Reason, WhyQuestion, answer_in};
+use crate::sim::explain::why::{self, Answer, EventHistory, Reason, WhyQuestion};
 use crate::sim::explain::wording::{Circumstances, OnCopy, describe, explain_in, is_circumstance};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::print::statement_text;
@@ -152,7 +152,7 @@ impl Simulation {
             }
             _ => None,
         };
-        let answer = answer_in(self, question, facts, self.feed());
+        let answer = why::answer(self, question, facts, self.feed());
         match ending {
             Some(ending) => answer.ending(&ending),
             None => answer,

@@ -28,7 +28,7 @@ pub struct Violation {
     pub(crate) start_doubt: Option<StartDoubt>,
 }
 
-/// How an invariant was violated, if it can be in several ways that are worded differently.
+/// Distinguishes violations of one invariant that need different wording.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ViolationKind {
     /// A server leads without the votes of a majority. The sentence says how many it needs.

@@ -45,6 +45,7 @@ pub use event::{
     RequestId, Setting,
 };
 pub(crate) use member::NORMAL_CLOCK_RATE;
+pub use network::Network;
 pub use plan::{Absence, ActionError, Plan, PlanStatus};
 pub use settings::{NetworkSettings, Preset, Setup};
 pub use state_hash::StateHash;

@@ -223,7 +223,8 @@ pub struct Preset {
     pub vote: Option<NodeId>,
     pub log: RaftLog,
     pub commit_index: Index,
-    /// The node begins as a follower instead, unless it has voted for itself. A leader also needs the votes of a majority.
+    /// A candidate must have voted for itself, and a leader also needs a majority's votes. Otherwise the node begins as a
+    /// follower.
     pub role: Role,
 }
 

@@ -64,6 +64,7 @@ pub use condition::{
 };
 pub use evaluate::holds;
 pub use field::Field;
+pub use field_value::FieldValue;
 pub use field_value::state_line;
 pub use log_literal::{EntryKind, EntryRun, LogLiteral};
 pub use names::{Name, NamesInUse};

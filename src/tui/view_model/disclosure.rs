@@ -147,19 +147,10 @@ fn keeps_conflict_marks(view: &View<'_>, text: Prose<'_>) -> bool {
 }
 
 impl View<'_> {
-    /// What the panes may show. It is computed on first use, and again after a program has changed the public field
-    /// [`Self::hides_answers`] or [`Self::playing_as`].
+    /// What the panes may show.
     #[inline]
     pub(crate) fn shows(&self) -> Disclosure {
-        if let Some(cached) = self.disclosure.get()
-            && cached.explanations != self.hides_answers
-            && cached.viewpoint == self.viewpoint()
-        {
-            return cached;
-        }
-        let disclosure = Disclosure::of(self);
-        self.disclosure.set(Some(disclosure));
-        disclosure
+        *self.disclosure.get_or_init(|| Disclosure::of(self))
     }
 
     fn viewpoint(&self) -> Option<NodeId> {

@@ -30,7 +30,7 @@ use crate::tui::state::glide::Glide;
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{DiagramChoice, Mode, Pane, Ui};
 use crate::tui::toolkit::theme::Theme;
-use std::cell::{Cell, OnceCell};
+use std::cell::OnceCell;
 
 /// Everything that a frame is drawn from.
 pub struct View<'a> {
@@ -56,7 +56,7 @@ pub struct View<'a> {
     panes: &'static [PaneRow],
     /// Topmost first.
     pub(super) layers: &'static [&'static Layer],
-    pub(super) disclosure: Cell<Option<Disclosure>>,
+    pub(super) disclosure: OnceCell<Disclosure>,
     rows: OnceCell<Vec<FeedRow>>,
     timers: OnceCell<TimerRace>,
     topics: OnceCell<Topics>,
@@ -98,7 +98,7 @@ impl<'a> View<'a> {
             keymap,
             panes,
             layers,
-            disclosure: Cell::new(None),
+            disclosure: OnceCell::new(),
             rows: OnceCell::new(),
             timers: OnceCell::new(),
             topics: OnceCell::new(),

@@ -28,8 +28,16 @@ fn set(nodes: &[u64]) -> NodeSet {
 }
 
 fn stamped(node: Option<NodeId>, cause: Cause, fact: Fact) -> ClusterEvent {
-    let life = node.map_or(0, |_| 2);
-    ClusterEvent { id: EventId(9), tick: Tick(21), node, life, cause, off: None, fact }
+    // Only the library can build an event, so take any, and replace its fields.
+    let mut buffer = granary::cluster::EventBuffer::default();
+    let crash = granary::play::parse_play("crash s1").expect("it is a play");
+    let mut run = granary::play::Run::new(crash.setup.clone());
+    run.execute(&crash.statements[0].what, &mut buffer).expect("s1 is up");
+    let mut event = buffer.events.swap_remove(0);
+    (event.id, event.tick, event.off) = (EventId(9), Tick(21), None);
+    (event.node, event.life) = (node, node.map_or(0, |_| 2));
+    (event.cause, event.fact) = (cause, fact);
+    event
 }
 
 fn on_s3(fact: Fact) -> ClusterEvent {

@@ -3,7 +3,7 @@
 use crate::support::environment::temp_folder;
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::frontends::terminal::session_files::{self, RunFiles};
+use granary::tui::frontends::terminal::session_files::RunFiles;
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
@@ -273,7 +273,8 @@ fn a_resumed_session_is_kept_for_as_long_as_its_reader_holds_it() {
 
     let mut run_files = RunFiles::default();
     assert!(run_files.resume(&path_of(1)).is_some());
-    assert!(session_files::read(&path_of(2)).is_some());
+    let mut other_window = RunFiles::default();
+    assert!(other_window.resume(&path_of(2)).is_some());
     make_sessions(state.path(), 1);
     assert_eq!(are_oldest_kept(), [true, true, false]);
 

@@ -28,6 +28,7 @@ pub struct EventId(pub u64);
 
 /// Something that happened in a cluster, with its place in the run.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ClusterEvent {
     pub id: EventId,
     pub tick: Tick,

@@ -166,7 +166,7 @@ impl AnswerContext<'_> {
 }
 
 /// Answers a question about the moment of `facts`. `history` has the events up to that moment.
-pub(crate) fn answer_in(
+pub(crate) fn answer(
     run: &dyn Circumstances,
     question: WhyQuestion,
     facts: Facts<'_>,

@@ -108,7 +108,7 @@ fn doubt_text(doubt: &Doubt) -> String {
 /// Reads options as they are pasted from the judge's advice. The word `--field` may be left out.
 fn parse_spellings(options: &str) -> Result<Vec<FieldSpelling>, String> {
     let mut spellings = Vec::new();
-    for word in shell_words(options) {
+    for word in shlex::split(options).ok_or("A quote in the options is not closed.")? {
         let field = word.strip_prefix("--field=").unwrap_or(&word);
         if field != "--field" {
             let spelling =
@@ -117,24 +117,6 @@ fn parse_spellings(options: &str) -> Result<Vec<FieldSpelling>, String> {
         }
     }
     Ok(spellings)
-}
-
-/// Splits a line at the spaces that are not in quotes, and removes the quotes.
-fn shell_words(line: &str) -> Vec<String> {
-    let mut words = Vec::new();
-    let mut word = String::new();
-    let mut open_quote = None;
-    for character in line.chars() {
-        match (open_quote, character) {
-            (None, '\'' | '"') => open_quote = Some(character),
-            (Some(quote), _) if character == quote => open_quote = None,
-            (None, _) if character.is_whitespace() => words.push(std::mem::take(&mut word)),
-            _ => word.push(character),
-        }
-    }
-    words.push(word);
-    words.retain(|word| !word.is_empty());
-    words
 }
 
 /// The trace window on a web page.

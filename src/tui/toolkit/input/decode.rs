@@ -108,7 +108,8 @@ impl Decoder {
         }
     }
 
-    /// Takes the colour of the last background report. [`Input::Background`] says only light or dark.
+    /// Takes the colour of the last background report. [`Input::Background`] says only light or dark, because a web page
+    /// reports no exact colour.
     pub fn take_background_color(&mut self) -> Option<[u8; 3]> {
         self.background_color.take()
     }
