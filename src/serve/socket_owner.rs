@@ -23,6 +23,10 @@ impl Ends {
 
     /// The user id that owns the socket with these ends, or `None` if that is unknown. A socket has no owner before it
     /// is accepted, or after it is closed.
+    #[cfg_attr(
+        not(target_os = "linux"),
+        expect(clippy::unused_self, reason = "only Linux can tell")
+    )]
     pub fn local_owner(self) -> Option<u32> {
         #[cfg(target_os = "linux")]
         return sock_diag::owner(self);
