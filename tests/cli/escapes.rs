@@ -36,11 +36,11 @@ fn check(case: &Case, ran: &RunOutput, lines: usize) {
     assert!(lines == 0 || printed == lines, "{}: {printed} lines, not {lines}", case.name);
 }
 
-/// The case as a string literal of the play language, without line breaks.
+/// The case as a string literal of the play language, without line breaks. A play cannot contain NUL itself.
 fn quoted(case: &Case) -> String {
     let text = String::from_utf8_lossy(&case.bytes);
     let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace('$', "\\$");
-    format!("\"{}\"", text.replace(['\n', '\r'], ""))
+    format!("\"{}\"", text.replace(['\n', '\r'], "").replace('\0', "\\x00"))
 }
 
 /// The case as a command-line argument, which cannot contain NUL.
