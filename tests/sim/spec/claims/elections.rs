@@ -79,7 +79,7 @@ impl Frame {
         let sign = |cell: &ratatui::buffer::Cell| cell.symbol().chars().next().unwrap_or(' ');
         let rows = buffer.content.chunks(SIZE.0.into());
         let rows = rows.map(|row| row.iter().map(sign).collect()).collect();
-        Self { rows, states: layout.inner(Pane::Time) }
+        Self { rows, states: layout.inner(Pane::States) }
     }
 
     fn row(&self, row: usize) -> String {
