@@ -86,11 +86,11 @@ pub use crate::sim::play::requests::{RequestLog, RequestRecord};
 pub use crate::sim::play::{BUDGET, Failure, NoObserver, Observer, Run, Verdict, run_play};
 pub use crate::sim::search::SearchStatus;
 pub use course::lesson::{ClaimVerdict, TaskState};
-pub use course::progress::{CourseProgress, LessonProgress};
+pub use course::progress::{CourseProgress, LessonProgress, OldQuestion};
 pub use course::shipped::{
     CHALLENGES, LESSONS, RULE_PLAYS, SHIPPED, ShippedPlay, all_shipped, shipped_play,
 };
-pub use feed::Feed;
+pub use feed::{Feed, LostMessage};
 pub use finding::SearchResult;
 pub use moments::MemoryFull;
 pub use opening::{At, OpenError};

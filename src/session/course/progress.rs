@@ -91,6 +91,7 @@ pub struct LessonProgress {
 
 /// A question to be asked once more, because the guess was wrong.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct OldQuestion {
     pub lesson: &'static ShippedPlay,
     /// The question's statement index. Running the statements before it recreates the cluster that it asks about.

@@ -36,6 +36,7 @@ const LOOK_BACK_MAX: usize = 64;
 
 /// A message that never arrived, and why.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct LostMessage {
     pub number: MessageNumber,
     pub from: NodeId,

@@ -26,6 +26,7 @@ pub struct Committed {
 
 /// A sentence in a long and a short form.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct Phrase {
     pub long: String,
     pub short: String,

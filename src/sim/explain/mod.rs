@@ -49,7 +49,7 @@ use crate::raft::node::rules::Rule;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
-pub use facts::{Facts, UncommittedReason};
+pub use facts::{Committed, Facts, Phrase, UncommittedReason};
 pub use server_status::{MemberStatus, TimerStatus};
 pub use stores::StoreComparison;
 pub use why::{Answer, AnswerKind, NextStep, Reason, WhyQuestion};

@@ -37,5 +37,6 @@ mod violations;
 pub use compare::Difference;
 pub(crate) use history::ReturnMark;
 pub use history::{History, Remark};
+pub use spelling::PathInstruction;
 pub use travel::{Stop, TravelError};
-pub use tree::{BranchId, Moment, Tree};
+pub use tree::{BranchId, Moment, PathRecord, RunSummary, Tree};

@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 /// A complete instruction that can be replayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct PathInstruction {
     pub instruction: Instruction,
     /// The clock after it.

@@ -24,6 +24,7 @@ pub struct Moment {
 
 /// A summary of a run's state at a moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
 pub struct RunSummary {
     pub hash: TraceHash,
     pub tick: Tick,
@@ -91,6 +92,7 @@ struct Boundary {
 /// A record as seen along one path. If the path forks off in the middle of the record, the record is cut short there.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "it mirrors the flags of its record")]
+#[non_exhaustive]
 pub struct PathRecord<'a> {
     /// The instruction as it was requested. [`Self::what`] returns what actually ran.
     pub asked: &'a Arc<Instruction>,

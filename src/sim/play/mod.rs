@@ -60,7 +60,8 @@ pub mod verbs;
 
 pub use completion::{Completion, complete};
 pub use condition::{
-    Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator, Same, Value,
+    Bindings, Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator,
+    Same, Value,
 };
 pub use evaluate::holds;
 pub use field::Field;
