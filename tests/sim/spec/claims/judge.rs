@@ -384,6 +384,10 @@ impl Judge<'_> {
         let (truth, reference) = (self.truth, &self.truth.server(reference).store);
         let compared = ids(compared);
         check_equal(&compared, &truth.servers_where(|s| s.up && compared.contains(&s.id)))?;
+        let is_member = |id| truth.is_committed_member(NodeId(id)) && !truth.removed.contains(&id);
+        let left_out =
+            truth.servers_where(|s| s.up && is_member(s.id) && !compared.contains(&s.id));
+        demand!(left_out.is_empty(), "the members {left_out:?} are not compared");
         let differs = truth.servers_where(|s| compared.contains(&s.id) && s.store != *reference);
         check_equal(&ids(differing), &differs)?;
         let stores =
