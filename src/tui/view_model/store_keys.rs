@@ -7,6 +7,7 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::MemberStatus;
 use crate::sim::explain::conflict::partition_index;
 use crate::sim::explain::stores::StoreComparison;
 use std::cmp::Reverse;
@@ -32,7 +33,6 @@ impl Exclusion {
     pub(crate) fn of(view: &View<'_>, node: NodeView<'_>) -> Option<Self> {
         let id = node.id();
         let knows_members = view.shows().viewpoint.is_none();
-        let members = view.facts.reach.members().all();
         if knows_members && view.facts.is_removed(id) {
             Some(Self::Removed)
         } else if !node.is_up() {
@@ -40,10 +40,10 @@ impl Exclusion {
         } else if node.is_paused() && view.is_replay() && !shows_last_known(view) {
             Some(Self::Silent)
         } else {
-            // A server whose removal is not committed yet still counts.
-            let is_outside =
-                !members.is_empty() && !members.contains(id) && !view.cluster.was_removed(id);
-            (knows_members && is_outside).then_some(Self::NotAdded)
+            let is_outside = knows_members
+                && !view.facts.reach.members().all().is_empty()
+                && view.facts.membership(node) == MemberStatus::Outside;
+            is_outside.then_some(Self::NotAdded)
         }
     }
 
