@@ -18,11 +18,11 @@ fn a_removed_server_does_not_differ() {
 
 #[test]
 fn an_added_server_still_counts_if_a_later_leader_has_forgotten_it() {
-    let grown = "break snapshot-keeps-members; elect s1; settle; add s4; settle; add s5; settle";
+    let grown = format!("break snapshot-keeps-members; {WRITE}; add s4; settle; add s5; settle");
     let forgotten = "snapshot s2 s3; crash s2 s3; restart s2 s3; partition s1 s4 s5 | s2 s3";
-    let writes = "elect s2; flush; submit s1 x=1; submit s2 x=2; flush; tick 4";
-    let mut window = after(3, &format!("{grown}; {forgotten}; {writes}"));
-    window.misses("not added").sees("s1,4,5 x=1").sees("s2,3 x=2");
+    let mut window = after(3, &format!("{grown}; {forgotten}; elect s2; flush"));
+    window.sees("VIOLATED elected-by-quorum").keys("Enter");
+    assert_eq!(band(&mut window), ["1 key", "all 5  x=1"]);
 }
 
 #[test]
