@@ -191,6 +191,8 @@ fn a_link_that_works_one_way_is_told_from_other_sending_and_receiving() {
         ("follower can receive but not send", title),
         ("a node can only send", title),
         ("messages only go one way", title),
+        ("simplex link", title),
+        ("unidirectional connection between two nodes", title),
         ("inbound packets blocked but outbound work", title),
         ("traffic flows from s1 to s2 but not back", title),
         ("followers hear the leader, but the leader does not hear them", title),
