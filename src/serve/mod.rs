@@ -61,6 +61,8 @@ mod sizes;
 mod socket;
 mod socket_owner;
 
+pub use crate::sim::follow::news::News;
+pub use crate::sim::follow::replayer::Stall;
 pub use admin::{Admin, AdminError};
 pub use backup::Backup;
 pub use peers::admin_call::{Member, MemberList};

@@ -96,3 +96,4 @@ pub use moments::MemoryFull;
 pub use opening::{At, OpenError};
 pub use simulation::{OpenPlay, Simulation, StatementOutcome};
 pub use story::narration::{NextText, Page, Texts};
+pub use why::WHAT_IF_TICKS;

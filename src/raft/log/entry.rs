@@ -34,7 +34,7 @@ impl Entry<'_> {
 pub enum Payload<'a> {
     /// The no-op with which a new leader starts its term (§8).
     Noop,
-    /// A client's command or a configuration, as encoded by [`super::wire`].
+    /// A configuration, or a client's command as [`super::encode_command`] encodes it.
     Command(&'a [u8]),
 }
 

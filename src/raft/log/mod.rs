@@ -1,8 +1,8 @@
 //! The Raft log: entries, the in-memory log, and their encodings. Use it to read a node's entries, or to encode a
 //! command for one.
 //!
-//! [`entry`] has the entries that messages carry, [`raft_log`] a server's log, and [`config`] the configurations.
-//! [`wire`] and [`wal`] encode and decode them. The log makes no decisions: it carries out those of [`crate::raft::node`].
+//! `entry` has the entries that messages carry, `raft_log` a server's log, and `config` the configurations.
+//! `wire` and [`wal`] encode and decode them. The log makes no decisions: it carries out those of [`crate::raft::node`].
 
 // The `inline` marks in the log, the store and the simulated disk save about 8% per commit, with 64 writes in flight.
 

@@ -1,7 +1,7 @@
 //! Stable storage for a server's term, vote and log, which must be durable before it reports them (Figure 2). You need
 //! it when you write a [`Host`](crate::raft::server::Host), or start a node from what its disk holds.
 //!
-//! [`memory`] is a simulated disk that holds the same bytes as the log file of a server process.
+//! [`MemDisk`] is a simulated disk that holds the same bytes as the log file of a server process.
 
 mod faults;
 mod flaw;

@@ -1,7 +1,7 @@
 //! Actions: every way to change a cluster, as typed data. Keys, the prompt, plays, history and saved runs all use them.
 //! Use them to drive a cluster without parsing text.
 //!
-//! Their syntax is in `crate::sim::play`. [`super::plan`] breaks an action into steps, each on one node or one message.
+//! Their syntax is in `crate::sim::play`. `plan` breaks an action into steps, each on one node or one message.
 
 use super::event::{ArmedCrash, RequestId, Setting};
 use crate::raft::command::{Command, Serial};

@@ -1,8 +1,8 @@
 //! Simulates a cluster: its servers, links, faults and global clock. Use this module to drive a cluster from Rust,
 //! action by action, or to inspect its state. For a whole scenario, a [play](crate::sim::play) is shorter.
 //!
-//! [`action`] lists the operations, [`plan`] breaks them into steps, and [`cluster`] performs one step at a time.
-//! [`event`] describes what happens, and [`view`] gives read-only access. `host` provides each server with a disk that can
+//! [`action`] lists the operations, `plan` breaks them into steps, and `cluster` performs one step at a time.
+//! `event` describes what happens, and `view` gives read-only access. `host` provides each server with a disk that can
 //! fail and links that can be cut. Nothing here depends on the play language, conditions, a screen or real time.
 
 pub mod action;
@@ -41,13 +41,13 @@ pub use action::Action;
 pub use bounds::OutOfBounds;
 pub use cluster::{Cluster, EventBuffer};
 pub use event::{
-    ArmedCrash, Cause, ClusterEvent, CrashKind, EventId, EventRow, Fact, Loss, MessageSummary,
-    RequestId, Setting,
+    ArmedCrash, Cause, ClusterEvent, CrashKind, EVENTS, EventId, EventRow, Fact, Loss,
+    MessageSummary, RequestId, Setting,
 };
 pub(crate) use member::NORMAL_CLOCK_RATE;
 pub use network::Network;
 pub use plan::{Absence, ActionError, Plan, PlanStatus};
-pub use settings::{NetworkSettings, Preset, Setup};
+pub use settings::{BURST_MAX, NetworkSettings, Preset, Setup};
 pub use state_hash::StateHash;
 pub use step::{NoEffect, Step, StepError, StepOutcome};
 pub(crate) use tick::looks_like_load;

@@ -1,11 +1,11 @@
 //! Explanations: a sentence for every event, causal chains, and answers to "why" questions. Use it to tell a person
 //! what happened in a run, in the words of the window.
 //!
-//! [`wording`] puts an event into words. [`why`] answers questions about the current state from [`facts`]; [`causes`]
-//! traces an event back to its cause. [`lines`] has the machine-readable formats.
+//! `wording` puts an event into words. `why` answers questions about the current state from [`Facts`]; `causes`
+//! traces an event back to its cause. `lines` has the machine-readable formats.
 //!
-//! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`facts`]. Whatever
-//! is shown is also reported as a value, a [`claim`], which the tests check.
+//! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`Facts`]. Whatever
+//! is shown is also reported as a value, a `claim`, which the tests check.
 
 #[doc(hidden)]
 pub mod causes;
@@ -50,6 +50,7 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
 pub use facts::{Committed, Facts, Phrase, UncommittedReason};
+pub use reach::{Obstacle, Reach};
 pub use server_status::{MemberStatus, TimerStatus};
 pub use stores::StoreComparison;
 pub use why::{Answer, AnswerKind, NextStep, Reason, WhyQuestion};

@@ -41,6 +41,7 @@ pub struct Reach {
 
 /// The reason that one node cannot get a reply from another.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[non_exhaustive]
 pub enum Obstacle {
     Down(NodeId),
     Paused(NodeId),
@@ -154,6 +155,7 @@ fn configs_in_message(view: ClusterView<'_>, envelope: &Envelope) -> Vec<Members
 }
 
 impl Reach {
+    /// Computes the connectivity of a cluster.
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
         let is_lost = |from, to| LinkFault::Lose.applies(network, from, to);

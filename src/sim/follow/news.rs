@@ -9,6 +9,8 @@ use crate::sim::cluster::{Action, ClusterEvent};
 pub use crate::sim::explain::wording::processes::because;
 
 /// The actions of server processes since the last poll, and the servers that are silent.
+///
+/// Later releases may add fields, so end a literal with `..News::default()`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct News {
     pub actions: Vec<Action>,

@@ -133,7 +133,7 @@ impl History {
         &self.keyframes
     }
 
-    /// Its approximate memory use, in bytes: see [`super::memory`].
+    /// Its memory use in bytes, estimated from its contents to within about a third.
     pub fn bytes(&self) -> u64 {
         self.keyframes.bytes() + (self.tree.record_count() * size_of::<HistoryRecord>()) as u64
     }

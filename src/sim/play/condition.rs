@@ -242,8 +242,11 @@ pub fn role_in_words(role: Option<Role>) -> String {
 /// A field of a message: a row of [`MESSAGE_FIELDS`].
 pub type MessageField = &'static MessageFieldRow;
 
+/// One row of [`MESSAGE_FIELDS`].
 #[derive(PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct MessageFieldRow {
+    /// The field's keyword in a condition.
     pub word: &'static str,
     /// The field's names in `--json` output. There can be several, because they depend on the kind of message.
     pub facts: &'static [&'static str],

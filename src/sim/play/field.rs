@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 /// The type of a field's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub enum FieldType {
     Number,
     Role,

@@ -1,12 +1,12 @@
 //! Implements the play language, which describes actions on a cluster and conditions on its state. To run a scenario in
 //! a test, call [`parse_play`] and then [`run_play`].
 //!
-//! `parse` turns text into [`statement`]s and a [`crate::sim::cluster::settings::Setup`], and [`mod@print`] turns them back.
-//! [`evaluate`] checks a [`condition`] against a view and the [`observations`] of the run so far. The keywords are in
-//! tables: [`verbs::GROUPS`], [`settings::SETTINGS`], [`condition::CONDITIONS`], [`field::FIELDS`].
+//! `parse` turns text into [`Statement`]s and a [`crate::sim::cluster::settings::Setup`], and `print` turns them back.
+//! `evaluate` checks a [`Condition`] against a view and the [`Observations`] of the run so far. The keywords are in
+//! tables: `verbs::GROUPS`, `settings::SETTINGS`, `condition::CONDITIONS`, `field::FIELDS`.
 //!
 //! A [`Script`] interprets statements, and a [`Run`] executes the resulting instructions. Nothing here depends on files,
-//! screens or history. Read [`statement`] next, and [`lesson`] for questions and tasks.
+//! screens or history. Read `statement` next, and `lesson` for questions and tasks.
 
 #[doc(hidden)]
 pub mod completion;
@@ -60,11 +60,11 @@ pub mod verbs;
 
 pub use completion::{Completion, complete};
 pub use condition::{
-    Bindings, Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator,
-    Same, Value,
+    Bindings, Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MESSAGE_FIELDS,
+    MessageField, MessageFieldRow, Operator, Same, Value,
 };
 pub use evaluate::holds;
-pub use field::Field;
+pub use field::{Field, FieldType};
 pub use field_value::FieldValue;
 pub use field_value::state_line;
 pub use log_literal::{EntryKind, EntryRun, LogLiteral};
@@ -79,6 +79,7 @@ pub use run::Run;
 pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play, run_play_quoting};
 pub use script::{Failure, Script, ScriptStep};
 pub use statement::{
-    Allowed, Choice, Half, Instruction, Play, Question, SourcePosition, Statement, Text,
+    Allowed, Choice, Half, Instruction, Play, Question, STATEMENTS_MAX, SourcePosition, Statement,
+    Text,
 };
 pub use unmet::{Counted, Unmet};

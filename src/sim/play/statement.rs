@@ -139,7 +139,7 @@ pub enum Instruction {
     /// Resets `sent` and `rejected`.
     ResetCounters,
     Note(Text),
-    /// Names this moment in the history; see [`super::names::is_mark`] for valid names.
+    /// Names this moment in the history. The name is one word, other than `start` and `end`.
     Mark(Arc<str>),
     /// Starts a chapter of a lecture, planned for this minute.
     Chapter(u64, Arc<str>),
@@ -147,9 +147,9 @@ pub enum Instruction {
     Only(Half, Box<Instruction>),
     /// A question for the student, resolved by a later [`Instruction::Answer`].
     Ask(Arc<Question>),
-    /// A text that resolves the latest unanswered question, which [`super::lesson::asked`] finds.
+    /// A text that resolves the latest unanswered question above it.
     Answer(Text),
-    /// A task: the student acts until the condition holds. [`super::lesson::task`] collects its hints and solution.
+    /// A task: the student acts until the condition holds. Its hints and model solution follow it.
     Goal(Condition, Text),
     /// `be s3` starts a role play: the window asks the student to make that server's decisions. `None` (`be nobody`)
     /// ends it.

@@ -338,6 +338,7 @@ fn comparison(choices: &mut Choices<'_>, takes: FieldType) -> Comparison {
         FieldType::Text => Value::Text(choices.maybe(text)),
         FieldType::Nodes => Value::Nodes(choices.several(0..=3, node).into_iter().collect()),
         FieldType::YesNo => Value::YesNo(choices.boolean()),
+        other => panic!("no value is generated for {other:?}"),
     };
     Comparison::Value { is, value }
 }

@@ -8,8 +8,8 @@
 //!
 //! A save is one write. It consists of a mark, the term and vote if they changed, a snapshot point if there is a new
 //! snapshot, and entries. Each mark records how much of the file had been synced by then. If bad bytes lie in that
-//! part, they are corruption, and not a write torn by a crash. [`mod@frames`] iterates over a file, [`recovery`]
-//! recovers it, and [`replay`] checks each record.
+//! part, they are corruption, and not a write torn by a crash. `frames` iterates over a file, `recovery`
+//! recovers it, and `replay` checks each record.
 
 #[doc(hidden)]
 pub mod frames;

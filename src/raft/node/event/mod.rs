@@ -3,10 +3,10 @@
 //!
 //! An event is declared once, here. Its variant gives its name in plays and in `--json` (`vote-denied`), its doc comment
 //! is its help text, and its fields are the JSON fields. The compiler then asks for three match arms: its sentence in
-//! [`sentences`], its rule in [`Event::rule`], and the server and entry that it refers to in [`Event::mentions`].
+//! `sentences`, its rule in [`Event::rule`], and the server and entry that it refers to in [`Event::mentions`].
 //!
 //! The code that makes a decision also emits its event, so a reason is never guessed afterwards. One event can cover a
-//! range of entries. The reason types are in [`reasons`].
+//! range of entries. The reason types are in `reasons`.
 
 #[doc(hidden)]
 pub mod reasons;
