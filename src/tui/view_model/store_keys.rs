@@ -7,7 +7,6 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::MemberStatus;
 use crate::sim::explain::conflict::partition_index;
 use crate::sim::explain::stores::StoreComparison;
 use std::cmp::Reverse;
@@ -40,10 +39,7 @@ impl Exclusion {
         } else if node.is_paused() && view.is_replay() && !shows_last_known(view) {
             Some(Self::Silent)
         } else {
-            let is_outside = knows_members
-                && !view.facts.reach.members().all().is_empty()
-                && view.facts.membership(node) == MemberStatus::Outside;
-            is_outside.then_some(Self::NotAdded)
+            (knows_members && view.facts.is_not_added(node)).then_some(Self::NotAdded)
         }
     }
 

@@ -26,6 +26,14 @@ fn an_added_server_still_counts_if_a_later_leader_has_forgotten_it() {
 }
 
 #[test]
+fn a_server_does_not_count_if_its_addition_was_overwritten() {
+    let added = "add s2 s4; partition s1 s4 | s2 s3; add s1 s4; flush";
+    let overwritten = "elect s2; flush; heal; tick 5; submit s2 x=2; tick 4";
+    let mut window = after(3, &format!("{WRITE}; {added}; {overwritten}"));
+    assert_eq!(band(&mut window), ["1 key, s4 not added", "s1-3  x=2"]);
+}
+
+#[test]
 fn a_server_counts_once_it_has_been_added() {
     let mut window = after(3, &format!("{WRITE}; add s2 s4; tick 2"));
     assert_eq!(band(&mut window), ["1 key, s4 not added", "s1-3  x=1"]);
