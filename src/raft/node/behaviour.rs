@@ -2,7 +2,7 @@
 //!
 //! Sessions and server records store only inputs, so replaying them needs the logic that they were made with. Each
 //! released behaviour therefore stays in the code under its number. A fix (a *correction*) that changes what a server
-//! sends, saves or answers gets the next number, and is guarded by [`Behaviour::has`].
+//! sends, saves, answers or emits gets the next number, and is guarded by [`Behaviour::has`].
 
 use std::fmt;
 

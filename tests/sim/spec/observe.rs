@@ -1,6 +1,6 @@
 //! Dispatch of events: each event of a step goes to the one rule that can produce it.
 //!
-//! The matches list every kind of event, so a new kind does not compile until the specification handles it.
+//! The matches list every kind of event, so Clippy reports a new kind until the specification handles it.
 
 use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
