@@ -34,7 +34,7 @@ impl Entry<'_> {
 pub enum Payload<'a> {
     /// The no-op with which a new leader starts its term (§8).
     Noop,
-    /// A configuration, or a client's command as [`super::encode_command`] encodes it.
+    /// A configuration, or a client's command encoded by [`super::encode_command`].
     Command(&'a [u8]),
 }
 

@@ -94,28 +94,28 @@
 //!
 //! So far, a server that is cut off starts one term after another. When it comes back, its high term deposes a healthy
 //! leader. And a leader that is cut off from the majority does not notice: it accepts commands that it cannot commit.
-//! Two settings fix this (`prevote`). With *pre-vote* a server first asks who would vote for it, and a server that
+//! Two settings fix this (`prevote.rs`). With *pre-vote* a server first asks who would vote for it, and a server that
 //! hears from a leader says no. With *check-quorum* a leader steps down if no majority has replied for an election
 //! timeout, and a server that hears from a leader ignores vote requests.
 //!
 //! # Clients that read, and clients that ask twice (§8)
 //!
 //! A read can be an entry like a write. It can also do without one, if the leader knows that its store is current
-//! (`read`): an entry of its own term is committed, and a majority has answered a heartbeat that it sent after the
+//! (`read.rs`): an entry of its own term is committed, and a majority has answered a heartbeat that it sent after the
 //! client asked. And a client that gets no answer retries. So it may number its commands, and the store remembers the
 //! last one that it applied for each client ([`crate::raft::state`]).
 //!
 //! # Logs that do not grow for ever (§7)
 //!
 //! Once entries are applied, only the resulting state matters. So a server may save that state in a *snapshot*, and
-//! delete the entries (`snapshot`). It remembers the index and term of the last one, to check the next append
+//! delete the entries (`snapshot.rs`). It remembers the index and term of the last one, to check the next append
 //! against. A follower that still needs a deleted entry gets the snapshot, which replaces its log and store. If its log
 //! already has that last entry, the follower keeps its log and store instead.
 //!
 //! # Changing the servers (§6)
 //!
 //! The set of members is a log entry too, and each server uses the latest one that it has, committed or not
-//! (`membership`). One server is added or removed at a time, and the next change waits until this one is committed.
+//! (`membership.rs`). One server is added or removed at a time, and the next change waits until this one is committed.
 //! So any majority before a change and any majority after it have a server in common. A new server first copies the log
 //! as a **learner**, which does not count towards a majority, and then it gets its vote.
 //!

@@ -94,7 +94,7 @@ pub enum ProposeError {
     NotLeader(Option<NodeId>),
     /// It is transferring leadership to this server, which could not catch up if the log kept growing.
     Transferring(NodeId),
-    /// The payload is reserved: it encodes a no-op or a membership change. See [`RaftNode::propose`].
+    /// The payload is reserved: it encodes a no-op (the single byte 3) or a membership change.
     StandsForNoop,
     /// The target of a transfer is not a voter.
     NoVote(NodeId),

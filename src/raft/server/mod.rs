@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A [`Server`] decides when to write, sync and send; a [`Host`] does it. `crate::sim::cluster` is a host with simulated
-//! disks and links, `crate::serve` is one with files and sockets, and both run the same code in `server`.
+//! disks and links, `crate::serve` is one with files and sockets, and both run the same [`Server`].
 //! Nothing here knows about other servers, the cluster's clock, or how a disk fails.
 
 #[doc(hidden)]

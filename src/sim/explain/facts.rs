@@ -15,6 +15,8 @@ use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// The cluster's committed log: everything that any server ever knew to be committed.
+///
+/// [`Checker::committed`](crate::sim::check::Checker::committed) returns both fields.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Committed {
     /// The last committed index.

@@ -5,7 +5,7 @@
 //! traces an event back to its cause. `lines` has the machine-readable formats.
 //!
 //! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`Facts`]. Whatever
-//! is shown is also reported as a value, a `claim`, which the tests check.
+//! is shown is also reported as a value (see `claim.rs`), which the tests check.
 
 #[doc(hidden)]
 pub mod causes;

@@ -133,7 +133,7 @@ impl History {
         &self.keyframes
     }
 
-    /// Its memory use in bytes, estimated from its contents to within about a third.
+    /// An estimate of its memory use in bytes, computed from its contents.
     pub fn bytes(&self) -> u64 {
         self.keyframes.bytes() + (self.tree.record_count() * size_of::<HistoryRecord>()) as u64
     }

@@ -11,7 +11,7 @@
 //! reaches any other moment by replaying from the nearest one. The trace hash proves that the replay went the same way.
 //! It knows nothing about the screen or keys.
 //!
-//! Start with `tree` for the records, `keyframes` for the clones, and `history` for how they work together.
+//! Start with [`Tree`] for the records, `keyframes.rs` for the clones, and [`History`] for how they work together.
 
 #[doc(hidden)]
 pub mod compare;

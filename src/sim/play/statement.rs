@@ -139,7 +139,7 @@ pub enum Instruction {
     /// Resets `sent` and `rejected`.
     ResetCounters,
     Note(Text),
-    /// Names this moment in the history. The name is one word, other than `start` and `end`.
+    /// Names this moment in the history. The name must be one word, and cannot be `start` or `end`.
     Mark(Arc<str>),
     /// Starts a chapter of a lecture, planned for this minute.
     Chapter(u64, Arc<str>),
