@@ -211,6 +211,14 @@ impl<'a> Facts<'a> {
         Some(self.view.node(*node)?.members_at(*through))
     }
 
+    /// Whether the committed part of any log has this server as a member. With `snapshot-keeps-members` off, some
+    /// servers can forget a committed addition.
+    pub(super) fn is_member_in_any_committed_log(&self, id: NodeId) -> bool {
+        self.committed.logs.iter().any(|&(holder, through)| {
+            self.view.node(holder).is_some_and(|node| node.members_at(through).all().contains(id))
+        })
+    }
+
     /// A different entry that was committed at the same index.
     pub fn other_committed(&self, entry: Entry<'_>) -> Option<Entry<'a>> {
         self.committed_entries(entry.index).find(|committed| *committed != entry)

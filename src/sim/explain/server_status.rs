@@ -103,15 +103,13 @@ impl Facts<'_> {
         is_removed
     }
 
-    /// Whether a server has never been a member, or only by a change that was lost before it was committed.
-    pub(crate) fn is_not_added(&self, node: NodeView<'_>) -> bool {
-        let (id, latest) = (node.id(), self.reach.members());
-        // With `snapshot-keeps-members` off, only the server itself may remember its committed addition.
-        let remembered = node.members_at(node.commit_index());
-        let mut configurations = [latest, remembered].into_iter().chain(self.committed_members());
-        !latest.all().is_empty()
+    /// Whether a server was never added, or its addition was overwritten before it was committed.
+    pub(crate) fn is_not_added(&self, id: NodeId) -> bool {
+        let latest = self.reach.members().all();
+        !latest.is_empty()
+            && !latest.contains(id)
             && !self.view.was_removed(id)
-            && !configurations.any(|members| members.all().contains(id))
+            && !self.is_member_in_any_committed_log(id)
     }
 
     /// Whether the server's current configuration is the one in its log entry at index `change`.

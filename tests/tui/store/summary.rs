@@ -26,11 +26,29 @@ fn an_added_server_still_counts_if_a_later_leader_has_forgotten_it() {
 }
 
 #[test]
+fn a_forgotten_server_still_counts_after_a_restart() {
+    for (keeper, forgetful, next) in [("s1", "s2 s3", "s2"), ("s3", "s1 s2", "s1")] {
+        let mut window = after(
+            3,
+            &format!(
+                "break snapshot-keeps-members; elect {keeper}; settle; submit x=1; settle; \
+                 add s4; settle; add s5; settle; \
+                 snapshot {forgetful}; crash {forgetful}; restart {forgetful}; \
+                 partition {keeper} s4 s5 | {forgetful}; elect {next}; flush"
+            ),
+        );
+        window.sees("VIOLATED elected-by-quorum").keys("Enter").line("crash s4; restart s4");
+        assert_eq!(band(&mut window), ["1 key, 1 differs", "s1-3,5  x=1", "s4  empty"]);
+    }
+}
+
+#[test]
 fn a_server_does_not_count_if_its_addition_was_overwritten() {
     let added = "add s2 s4; partition s1 s4 | s2 s3; add s1 s4; flush";
     let overwritten = "elect s2; flush; heal; tick 5; submit s2 x=2; tick 4";
     let mut window = after(3, &format!("{WRITE}; {added}; {overwritten}"));
     assert_eq!(band(&mut window), ["1 key, s4 not added", "s1-3  x=2"]);
+    assert_eq!(band(window.line("snapshot s1 s2")), ["1 key, s4 not added", "s1-3  x=2"]);
 }
 
 #[test]
