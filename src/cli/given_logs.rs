@@ -3,7 +3,7 @@
 use super::output;
 use super::sources::{STDIN, display_name};
 use crate::raft::text::{NUL_ERROR, decode};
-use crate::sim::explain::logs::Logs;
+use crate::sim::exam::Logs;
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use std::ffi::{OsStr, OsString};
 use std::fs::File;

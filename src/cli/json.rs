@@ -1,8 +1,8 @@
 //! JSON records: the lines of `--json` that are not events. [`records!`] declares each once, for both output and help.
 //!
-//! Events are written by `crate::sim::explain::lines`.
+//! Events are written by `crate::sim::explain::trace::lines`.
 
-use crate::sim::explain::lines::SCHEMA_VERSION;
+use crate::sim::explain::trace::lines::SCHEMA_VERSION;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use super::why::facts_of;
 use super::{OpenPlay, Simulation, reloading};
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{Action, ClusterView, Setup};
-use crate::sim::explain::logs::{Analysis, Answers, GivenEntry, Logs, RunFacts};
+use crate::sim::exam::{Analysis, Answers, GivenEntry, Logs, RunFacts};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use std::collections::BTreeMap;

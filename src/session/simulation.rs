@@ -21,7 +21,7 @@ use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
-use crate::sim::explain::logs::Logs;
+use crate::sim::exam::Logs;
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::lesson::waits_for_student;

@@ -3,6 +3,7 @@
 
 pub mod check;
 pub mod cluster;
+pub mod exam;
 pub mod explain;
 pub mod follow;
 pub mod fuzz;

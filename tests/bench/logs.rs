@@ -6,7 +6,7 @@
 mod figures;
 
 use figures::{cpu_seconds, report};
-use granary::explain::logs::{Analysis, Logs};
+use granary::exam::{Analysis, Logs};
 use std::hint::black_box;
 
 const RUNS: usize = 7;

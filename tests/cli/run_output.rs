@@ -4,7 +4,7 @@
 use crate::support::cli::{Folder, PASSING_PLAY, program, run, run_with};
 use crate::support::process::{OutputOrTimeout, read_stdout};
 use granary::cluster::ClusterEvent;
-use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
+use granary::explain::trace::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;
 use granary::play::statement::SourcePosition;
 use granary::session::{BUDGET, Observer, run_play};

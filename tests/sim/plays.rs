@@ -8,7 +8,7 @@ use crate::support::golden;
 use crate::support::play_files::{package_root, play_files, read_play, relative_path};
 use granary::check::Violation;
 use granary::cluster::ClusterEvent;
-use granary::explain::lines::trace_line;
+use granary::explain::trace::lines::trace_line;
 use granary::play::print::play_text;
 use granary::play::{Instruction, Play, parse_play};
 use granary::session::feed::is_notable;

@@ -7,7 +7,7 @@ use crate::support::effort::short_or_long;
 use granary::cluster::action::{Action, NodeAction, NodeSelector};
 use granary::cluster::{Cluster, EventBuffer, Setup};
 use granary::explain::explain;
-use granary::explain::lines::json_line;
+use granary::explain::trace::lines::json_line;
 use granary::fuzz::{Case, FuzzOptions, RunResult, StopCondition, run_case, run_seed};
 use granary::ids::NodeId;
 use granary::node::{RULES, RuleName, Rules};

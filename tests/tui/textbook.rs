@@ -2,7 +2,7 @@
 
 use crate::support::window::TestWindow;
 use granary::cluster::Setup;
-use granary::explain::logs::{Analysis, Logs};
+use granary::exam::{Analysis, Logs};
 use granary::ids::NodeId;
 use granary::play::{Instruction, parse_play};
 use granary::session::Simulation;

@@ -1,5 +1,5 @@
 //! The `explain` command: says whether given logs can occur, who can win and what is safe, or prints a play that
-//! demonstrates an answer. The analysis is in `crate::sim::explain::logs`.
+//! demonstrates an answer. The analysis is in `crate::sim::exam`.
 
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
@@ -8,9 +8,7 @@ use crate::cli::wrap::{padded, paragraph, width_of};
 use crate::cli::{given_logs, sources, values};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::text::visible;
-use crate::sim::explain::logs::{
-    Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict,
-};
+use crate::sim::exam::{Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
 use anyhow::{Context, Result, anyhow};
 use clap::{Args, ValueHint};
 use serde::Serialize;

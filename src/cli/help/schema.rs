@@ -4,8 +4,8 @@ use crate::cli::commands::{explain, find, fuzz, grade, judge, run, wal};
 use crate::cli::json::RecordRow;
 use crate::cli::wrap::{definition, wrapped};
 use crate::sim::cluster::event::{EVENTS, EventRow};
-use crate::sim::explain::fields::{FIELD_NAMES, KEY_NAMES, NameRow};
-use crate::sim::explain::lines::SCHEMA_VERSION;
+use crate::sim::explain::trace::fields::{FIELD_NAMES, KEY_NAMES, NameRow};
+use crate::sim::explain::trace::lines::SCHEMA_VERSION;
 
 /// Each event's fields and details. A test generates this file from the events that the plays cause.
 const EVENT_FIELDS: &str = include_str!("../../../assets/events.txt");

@@ -1,7 +1,7 @@
 //! Keeps a bounded list of items for each branch of the history, and presents those on the current path as one list.
 
 use crate::sim::cluster::event::EventId;
-use crate::sim::explain::conflict::partition_index;
+use crate::sim::explain::facts::conflict::partition_index;
 use crate::sim::history::tree::{BranchId, Tree};
 use std::collections::{BTreeMap, VecDeque};
 

@@ -19,7 +19,7 @@ use crate::raft::node::Event;
 use crate::raft::node::event::AppendDenial;
 use crate::sim::cluster::action::{Action, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
-use crate::sim::explain::conclusions::{Conclusion, Conflict, Rest};
+use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest};
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::Run;
 use rounds::{FinishedStep, Round};

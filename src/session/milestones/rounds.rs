@@ -8,7 +8,7 @@ use crate::session::feed::branches::Branches;
 use crate::sim::cluster::Step;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
-use crate::sim::explain::conclusions::{Conclusion, Rest};
+use crate::sim::explain::facts::conclusions::{Conclusion, Rest};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
 use std::sync::Arc;

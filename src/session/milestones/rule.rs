@@ -13,7 +13,7 @@ use crate::session::why::facts_of;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, Outcome, RequestId};
 use crate::sim::cluster::{NodeView, Step, looks_like_load};
-use crate::sim::explain::conclusions::{Conclusion, Conflict, SplitVote};
+use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, SplitVote};
 use crate::sim::explain::mentions::sender;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::play::Run;

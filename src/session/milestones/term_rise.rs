@@ -2,8 +2,8 @@
 
 use crate::raft::ids::{NodeId, NodeSet, Term, Tick};
 use crate::raft::node::Event;
+use crate::raft::node::event::words::joined;
 use crate::sim::cluster::{ClusterEvent, ClusterView, Fact};
-use crate::sim::explain::logs::joined;
 use std::fmt;
 
 /// Each new term of a server during a look-ahead, oldest first.

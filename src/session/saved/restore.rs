@@ -12,7 +12,7 @@ use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use crate::sim::cluster::Action;
 use crate::sim::cluster::event::EventId;
-use crate::sim::explain::logs::Logs;
+use crate::sim::exam::Logs;
 use crate::sim::history::{Moment, ReturnMark};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::statement::{Instruction, Statement};

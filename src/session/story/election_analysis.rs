@@ -13,7 +13,7 @@ use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{NodeAction, NodeSelector};
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{Action, EventBuffer, NodeView};
-use crate::sim::explain::reach::Reach;
+use crate::sim::explain::facts::reach::Reach;
 use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
 use crate::sim::play::statement::Instruction;

@@ -5,7 +5,7 @@ use crate::raft::transport::MessageNumber;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, PlanStatus};
-use crate::sim::explain::topics::Topics;
+use crate::sim::explain::facts::topics::Topics;
 use crate::sim::play::script::Script;
 use crate::sim::play::statement::Instruction;
 

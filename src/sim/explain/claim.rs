@@ -7,7 +7,7 @@
 //! [`Facts`]: super::facts::Facts
 //! [`Facts::observed_by`]: super::facts::Facts::observed_by
 
-use super::server_status::{MemberStatus, TimerStatus};
+use super::facts::server_status::{MemberStatus, TimerStatus};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Tally;

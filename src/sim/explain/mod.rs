@@ -2,7 +2,7 @@
 //! what happened in a run, in the words of the window.
 //!
 //! `wording` puts an event into words. `why` answers questions about the current state from [`Facts`]; `causes`
-//! traces an event back to its cause. `lines` has the machine-readable formats.
+//! traces an event back to its cause. `trace` has the machine-readable formats.
 //!
 //! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`Facts`]. Whatever
 //! is shown is also reported as a value (see `claim.rs`), which the tests check.
@@ -11,32 +11,14 @@
 pub mod causes;
 #[doc(hidden)]
 pub mod claim;
-pub(crate) mod conclusions;
-pub(crate) mod conflict;
-mod counts;
-pub(crate) mod disturbance;
-pub(crate) mod election;
 #[doc(hidden)]
 pub mod facts;
 mod fate;
 #[doc(hidden)]
-pub mod fields;
-#[doc(hidden)]
-pub mod lines;
-pub(crate) mod links;
-#[doc(hidden)]
-pub mod logs;
-#[doc(hidden)]
 pub mod mentions;
-#[doc(hidden)]
-pub mod reach;
 pub(crate) mod rpc;
 #[doc(hidden)]
-pub mod server_status;
-pub(crate) mod situation;
-#[doc(hidden)]
-pub mod stores;
-pub(crate) mod topics;
+pub mod trace;
 #[doc(hidden)]
 pub mod why;
 pub(crate) mod wording;
@@ -49,10 +31,10 @@ use crate::raft::node::rules::Rule;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
+pub use facts::reach::{Obstacle, Reach};
+pub use facts::server_status::{MemberStatus, TimerStatus};
+pub use facts::stores::StoreComparison;
 pub use facts::{Committed, Facts, Phrase, UncommittedReason};
-pub use reach::{Obstacle, Reach};
-pub use server_status::{MemberStatus, TimerStatus};
-pub use stores::StoreComparison;
 pub use why::{Answer, AnswerKind, NextStep, Reason, WhyQuestion};
 
 /// The explanation of an event.

@@ -12,8 +12,8 @@ use crate::raft::log::wire::encode_members;
 use crate::raft::log::{Config, LogPosition, RaftLog};
 use crate::raft::node::Role;
 use crate::sim::cluster::settings::{Preset, Setup};
-use crate::sim::explain::logs::GivenCommand;
-use crate::sim::explain::logs::start_rules::{self, StartState};
+use crate::sim::exam::GivenCommand;
+use crate::sim::exam::start_rules::{self, StartState};
 use std::collections::BTreeMap;
 
 /// The maximum total number of entries in all preset logs, counting equal logs once.

@@ -16,7 +16,7 @@ use crate::sim::cluster::{
     Absence, Action, ActionError, Cluster, ClusterView, EventBuffer, NoEffect, Plan, PlanStatus,
     Setup, Step, StepOutcome,
 };
-use crate::sim::explain::logs::start_doubt;
+use crate::sim::exam::start_doubt;
 
 /// A cluster and its observers.
 #[derive(Clone, Debug)]

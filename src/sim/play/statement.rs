@@ -9,7 +9,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::Rules;
 use crate::sim::cluster::action::{Action, Request};
 use crate::sim::cluster::settings::Setup;
-use crate::sim::explain::logs::preset_warning;
+use crate::sim::exam::preset_warning;
 use std::fmt;
 use std::sync::Arc;
 

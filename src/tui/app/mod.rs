@@ -21,7 +21,7 @@ mod work;
 
 use crate::session::Simulation;
 use crate::session::course::grading;
-use crate::sim::explain::logs::preset_warning;
+use crate::sim::exam::preset_warning;
 use crate::tui::features::what_if::{answers, editor};
 use crate::tui::features::{alarm, lesson, role_play};
 use crate::tui::state::layout::{Layout, SizeClass};

@@ -5,7 +5,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::HardState;
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::reach::Direction;
+use crate::sim::explain::facts::reach::Direction;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::sheet::meter;
 use crate::tui::view_model::{ServerStatus, View};

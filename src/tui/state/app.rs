@@ -6,7 +6,7 @@ use crate::raft::transport::MessageNumber;
 use crate::session::course::results::ProblemResult;
 use crate::session::{LessonProgress, Simulation, given_state};
 use crate::sim::cluster::event::EventId;
-use crate::sim::explain::logs::Analysis;
+use crate::sim::exam::Analysis;
 use crate::sim::history::Moment;
 use crate::tui::toolkit::input::Key;
 use crate::tui::widgets::log_editor::LogEditor;

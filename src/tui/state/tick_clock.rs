@@ -5,7 +5,7 @@ use super::App;
 use super::preferences::Preferences;
 use crate::raft::ids::Term;
 use crate::sim::cluster::ClusterView;
-use crate::sim::explain::topics::{Topic, Topics};
+use crate::sim::explain::facts::topics::{Topic, Topics};
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed, TickPacer};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,7 +4,7 @@ use super::{View, words};
 use crate::raft::ids::Term;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::server_status::MemberStatus;
+use crate::sim::explain::facts::server_status::MemberStatus;
 use std::cmp::Reverse;
 
 /// A server's status, as all panes show it.

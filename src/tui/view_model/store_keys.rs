@@ -7,8 +7,8 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::partition_index;
-use crate::sim::explain::stores::StoreComparison;
+use crate::sim::explain::facts::conflict::partition_index;
+use crate::sim::explain::facts::stores::StoreComparison;
 use std::cmp::Reverse;
 
 /// The most keys that are listed as differing.

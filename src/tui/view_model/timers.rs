@@ -5,7 +5,7 @@ use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
-use crate::sim::explain::election::{next_timeouts, voters_to_ask_again};
+use crate::sim::explain::facts::election::{next_timeouts, voters_to_ask_again};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 

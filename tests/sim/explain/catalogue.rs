@@ -2,8 +2,8 @@
 
 use crate::support::play_files::plays_below;
 use granary::cluster::{ClusterEvent, Fact};
-use granary::explain::fields::{FIELD_NAMES, JsonType};
-use granary::explain::lines::fields;
+use granary::explain::trace::fields::{FIELD_NAMES, JsonType};
+use granary::explain::trace::lines::fields;
 use granary::explain::{explain, explain_as};
 use granary::node::event::words::Wording;
 use granary::play::parse_play;

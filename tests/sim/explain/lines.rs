@@ -4,8 +4,8 @@
 
 use granary::cluster::action::Request;
 use granary::cluster::event::{Cause, ClusterEvent, EventId, Fact, Loss, RequestId};
-use granary::explain::lines::{json_line, trace_line};
 use granary::explain::mentions::sender;
+use granary::explain::trace::lines::{json_line, trace_line};
 use granary::explain::{explain, explain_as};
 use granary::follow::because;
 use granary::ids::{Index, NodeId, NodeSet, Term, Tick};

@@ -10,7 +10,7 @@ mod why;
 
 use catalogue::SHOWN;
 use granary::cluster::event::EVENTS;
-use granary::explain::fields::FIELD_NAMES;
+use granary::explain::trace::fields::FIELD_NAMES;
 use std::collections::BTreeSet;
 use std::path::Path;
 

@@ -8,7 +8,7 @@ use super::plays::states_at_texts;
 use super::state::{Body, Role, Spec, place};
 use crate::support::effort::is_long;
 use crate::support::practice::{numbers, problems, shared_len};
-use granary::explain::logs::{Analysis, Logs};
+use granary::exam::{Analysis, Logs};
 use granary::play::pointing::without_pointing;
 use granary::play::{Instruction, Question, parse_play};
 use std::collections::BTreeSet;

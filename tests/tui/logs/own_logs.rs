@@ -1,7 +1,7 @@
 //! Entering logs in the window, reading the answers about them, and playing an answer.
 
 use crate::support::window::TestWindow;
-use granary::explain::logs::Logs;
+use granary::exam::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;
 use granary::session::saved::journal::{FileChange, whole_text};

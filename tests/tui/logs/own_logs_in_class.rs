@@ -3,7 +3,7 @@
 use super::own_logs::{SLIDE, logs, paste, read_to_end, with_logs};
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
-use granary::explain::logs::Logs;
+use granary::exam::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;
 use granary::session::saved::journal::whole_text;

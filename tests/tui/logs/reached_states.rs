@@ -6,8 +6,8 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
 use granary::cluster::NodeView;
+use granary::exam::{Analysis, Logs, Row, Verdict};
 use granary::explain::facts::{Committed, Facts};
-use granary::explain::logs::{Analysis, Logs, Row, Verdict};
 use granary::ids::{Index, NodeId, Term};
 use granary::rng::{Purpose, SeededRng};
 

@@ -6,7 +6,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::write_session;
 use granary::cluster::NodeView;
-use granary::explain::logs::{Analysis, Logs, Verdict};
+use granary::exam::{Analysis, Logs, Verdict};
 use granary::ids::NodeId;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};

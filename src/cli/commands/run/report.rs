@@ -17,7 +17,7 @@ use crate::raft::text::{for_json, hex};
 use crate::session::{Failure, Observer, RequestLog, Verdict};
 use crate::sim::check::Violation;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NoEffect, NodeView};
-use crate::sim::explain::lines::{json_line, trace_line};
+use crate::sim::explain::trace::lines::{json_line, trace_line};
 use crate::sim::play::field::Field;
 use crate::sim::play::field_value::process_word;
 use crate::sim::play::pointing::without_pointing;

@@ -2,6 +2,7 @@
 
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
+use crate::raft::text::join_with;
 
 /// What happened, and why. Unless `what` names a subject, the subject is the server on which the event happened.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -158,6 +159,11 @@ pub fn entries(first: Index, last: Index) -> String {
 /// `s1 s2 s3`, or `nobody`.
 pub fn nodes(set: NodeSet) -> String {
     if set.is_empty() { "nobody".to_owned() } else { set.listed() }
+}
+
+/// `s1`, `s1 and s2`, or `s1, s2 and s3`.
+pub(crate) fn joined(servers: NodeSet) -> String {
+    join_with("and", servers.iter())
 }
 
 /// Describes the servers that hold an entry: `2 copies (s1 s2)`.

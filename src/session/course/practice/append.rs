@@ -8,7 +8,7 @@ use super::random::{pick, weighted};
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::entries;
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::LogTree;
+use crate::sim::explain::facts::log_tree::LogTree;
 
 /// A choice with a longer log would not fit on one line.
 const CHOICE_ENTRIES_MAX: usize = 12;

@@ -3,7 +3,7 @@
 use super::random::shuffled;
 use crate::raft::ids::{Index, Term};
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::{LogTree, Round};
+use crate::sim::explain::facts::log_tree::{LogTree, Round};
 use std::ops::RangeInclusive;
 
 /// With three servers, nearly all logs that suit the other questions would give the fifth one the same answer.

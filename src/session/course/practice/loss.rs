@@ -5,8 +5,9 @@ use super::draft::Draft;
 use super::logs::term_list;
 use super::random::{pick, weighted};
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::node::event::words::joined;
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::{LogEnd, LogTree, joined};
+use crate::sim::explain::facts::log_tree::{LogEnd, LogTree};
 
 const CAN_BE_LOST: &str = "Yes: a later leader may replace it";
 const IS_SAFE: &str = "No: every later leader has it";

@@ -6,7 +6,7 @@ use super::votes::Election;
 use super::{append, commit, loss, possible_logs, repair, votes};
 use crate::raft::ids::NodeId;
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::LogTree;
+use crate::sim::explain::facts::log_tree::LogTree;
 
 /// How many random runs are tried for the question about an `AppendEntries`.
 const APPEND_RUNS_MAX: usize = 6;

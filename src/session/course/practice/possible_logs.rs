@@ -9,7 +9,7 @@ use super::logs::{ENTRIES_MAX, last_shared, prefix, term_list};
 use super::random::{pick, shuffled};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::{LogEnd, LogTree};
+use crate::sim::explain::facts::log_tree::{LogEnd, LogTree};
 
 /// How many random logs the choices are picked from.
 const DRAWS: usize = 400;

@@ -7,7 +7,7 @@ use super::random::{shuffled, weighted};
 use crate::raft::ids::Index;
 use crate::raft::node::event::words::{count, entries};
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::LogTree;
+use crate::sim::explain::facts::log_tree::LogTree;
 use std::cmp::Ordering::{self, Greater, Less};
 
 /// How a follower's log differs from the leader's.

@@ -5,8 +5,9 @@ use super::draft::Draft;
 use super::random::{pick, shuffled, weighted};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
+use crate::raft::node::event::words::joined;
 use crate::raft::rng::SeededRng;
-use crate::sim::explain::logs::{LogTree, joined};
+use crate::sim::explain::facts::log_tree::LogTree;
 
 /// A wrong belief about how a server votes.
 #[derive(Clone, Copy, PartialEq, Eq)]

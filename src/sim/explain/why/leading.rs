@@ -18,8 +18,8 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::claim::Claim;
-use crate::sim::explain::election::{is_about_to_ask, voters_to_ask_again};
-use crate::sim::explain::server_status::MemberStatus;
+use crate::sim::explain::facts::election::{is_about_to_ask, voters_to_ask_again};
+use crate::sim::explain::facts::server_status::MemberStatus;
 use crate::sim::explain::wording::{describe, explain_in};
 
 /// Explains why a server is not the leader, or else why it is.

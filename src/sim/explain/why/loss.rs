@@ -1,4 +1,4 @@
-//! Decides whether an entry in a running cluster can still be lost. It builds on [`crate::sim::explain::logs`], which
+//! Decides whether an entry in a running cluster can still be lost. It builds on [`crate::sim::exam`], which
 //! considers only the logs.
 //!
 //! If the logs alone allow a loss, so does the cluster, because all servers may restart and all messages may be lost.
@@ -9,12 +9,14 @@
 use super::Answer;
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::{Entry, RaftLog};
+use crate::raft::node::event::words::joined;
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::Envelope;
 use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::Facts;
-use crate::sim::explain::logs::{LogEnd, LogTree, is_from_former_leader, joined};
+use crate::sim::explain::facts::is_from_former_leader;
+use crate::sim::explain::facts::log_tree::{LogEnd, LogTree};
 
 /// A definite prediction about whether an entry can be lost.
 pub(super) enum Outlook {
@@ -37,7 +39,7 @@ pub(super) fn add_reason(index: Index, outlook: Option<Outlook>, answer: &mut An
 
 impl Facts<'_> {
     /// Whether an entry can certainly no longer be lost, if the run began in a possible state.
-    pub(in crate::sim::explain) fn is_safe(&self, entry: Entry<'_>) -> bool {
+    pub(crate) fn is_safe(&self, entry: Entry<'_>) -> bool {
         self.is_committed(entry) || matches!(outlook(self, entry), Some(Outlook::Safe))
     }
 }

@@ -11,7 +11,7 @@ use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
-use crate::sim::explain::server_status::TimerStatus;
+use crate::sim::explain::facts::server_status::TimerStatus;
 
 /// A livelocked election. The candidate keeps asking voters whose votes never reach it, and each request resets their
 /// timers, so they start no election of their own.

@@ -3,10 +3,10 @@
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::Tally;
 use crate::raft::node::event::words::entries;
+use crate::raft::node::event::words::joined;
 use crate::raft::text::number_word;
 use crate::sim::cluster::ClusterView;
-use crate::sim::explain::conclusions::{Conclusion, Conflict, Rest, SplitVote};
-use crate::sim::explain::logs::joined;
+use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest, SplitVote};
 use std::cmp::Reverse;
 
 /// The wording of a conclusion.

@@ -5,12 +5,12 @@ use super::Circumstances;
 use super::names::{Naming, name_commands};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, RaftLog};
+use crate::raft::node::event::words::joined;
 use crate::raft::node::event::words::{Wording, entries};
 use crate::raft::node::{Event, RuleName};
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
-use crate::sim::explain::conflict::partition_point;
-use crate::sim::explain::logs::joined;
+use crate::sim::explain::facts::conflict::partition_point;
 
 /// The most removed entries that a sentence lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;

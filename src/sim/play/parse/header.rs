@@ -9,7 +9,7 @@ use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::{Behaviour, Role};
 use crate::raft::text::starts_with_words;
 use crate::sim::cluster::settings::Setup;
-use crate::sim::explain::logs::GivenCommand;
+use crate::sim::exam::GivenCommand;
 use crate::sim::play::log_literal::{EntryKind, EntryRun};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;

@@ -19,7 +19,7 @@ use crate::raft::log::RaftLog;
 use crate::raft::node::{Behaviour, Role};
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
-use crate::sim::explain::logs::GivenCommand;
+use crate::sim::exam::GivenCommand;
 pub(super) use words::{node_list_text, range_text, value_text_quoted_if};
 
 /// The prefix of `about` in a play written by `fuzz`.

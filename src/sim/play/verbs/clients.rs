@@ -6,7 +6,7 @@ use crate::raft::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::sim::cluster::action::{Action, NetworkAction, NodeAction, Request, RequestTarget};
-use crate::sim::explain::logs::GivenCommand;
+use crate::sim::exam::GivenCommand;
 use crate::sim::play::names::{node_word, number_after};
 use crate::sim::play::parse::cursor::Cursor;
 use crate::sim::play::parse::expected::Expected;

@@ -7,7 +7,7 @@ use crate::raft::node::Event;
 use crate::raft::transport::MessageKind;
 use crate::session::milestones::Kind;
 use crate::sim::cluster::event::{Cause, Fact};
-use crate::sim::explain::conflict::first_conflict_between;
+use crate::sim::explain::facts::conflict::first_conflict_between;
 use crate::tui::state::{App, Scene};
 use crate::tui::view_model::View;
 use crate::tui::view_model::subject::FrameSubject;

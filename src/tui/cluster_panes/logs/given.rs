@@ -12,7 +12,7 @@ use crate::raft::log::{Entry, LogPosition};
 use crate::raft::node::{Role, Rules};
 use crate::session::why::facts_of;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::logs::{Answers, Logs, Outage};
+use crate::sim::exam::{Answers, Logs, Outage};
 use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;

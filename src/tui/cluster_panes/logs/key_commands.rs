@@ -5,7 +5,7 @@
 use crate::raft::ids::{Index, Tick};
 use crate::raft::log::{Entry, Payload};
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::first_conflict_between;
+use crate::sim::explain::facts::conflict::first_conflict_between;
 use crate::tui::view_model::View;
 
 /// The most entries or requests that are searched for a command.

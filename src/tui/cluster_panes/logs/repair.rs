@@ -15,7 +15,7 @@ use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::explain::conflict::first_conflict_between;
+use crate::sim::explain::facts::conflict::first_conflict_between;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};

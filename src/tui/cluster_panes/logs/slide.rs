@@ -5,7 +5,7 @@ use crate::raft::ids::Index;
 use crate::raft::node::Role;
 use crate::session::given_state;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::logs::Logs;
+use crate::sim::exam::Logs;
 use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::svg::slide::{Slide, SlideBox, SlideRow};
 use crate::tui::toolkit::theme::Theme;

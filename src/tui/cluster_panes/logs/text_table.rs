@@ -3,8 +3,8 @@
 use super::entry_text::cell_text;
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;
+use crate::raft::node::event::words::joined;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::logs::joined;
 use crate::tui::cluster_panes::role;
 use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
 use crate::tui::view_model::{View, shorten, words};

@@ -4,7 +4,7 @@
 use super::message_signs::{is_dot, is_routine};
 use super::regions::Regions;
 use crate::raft::transport::InFlight;
-use crate::sim::explain::links::{LinkFault, as_one_way, faults_of_one_kind};
+use crate::sim::explain::facts::links::{LinkFault, as_one_way, faults_of_one_kind};
 use crate::sim::play::print::{link_text, traffic_text};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::columns;

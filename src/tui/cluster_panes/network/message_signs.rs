@@ -4,7 +4,7 @@
 use crate::raft::ids::{Index, Term, Tick};
 use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::explain::topics::Topic;
+use crate::sim::explain::facts::topics::Topic;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::{View, words};

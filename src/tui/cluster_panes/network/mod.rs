@@ -22,7 +22,7 @@ use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
-use crate::sim::explain::links::{FaultyLink, LinkFault};
+use crate::sim::explain::facts::links::{FaultyLink, LinkFault};
 use crate::sim::explain::rpc::LostRpc;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::state::{Pane, Subject};

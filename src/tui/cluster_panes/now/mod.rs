@@ -1,7 +1,7 @@
 //! The Now pane summarises what the cluster is doing, and suggests keys to press. The Why pane below it lists single
 //! events.
 //!
-//! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the
+//! [`crate::sim::explain::facts::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the
 //! keys. If a server has just deleted entries, the pane reports that instead. While the user steps, [`rpc`] fills the
 //! pane.
 
@@ -9,8 +9,8 @@ pub(crate) mod offers;
 pub(super) mod rpc;
 mod sentences;
 
-use crate::sim::explain::disturbance::Disturbance;
-use crate::sim::explain::situation::Situation;
+use crate::sim::explain::facts::disturbance::Disturbance;
+use crate::sim::explain::facts::situation::Situation;
 use crate::sim::explain::wording::names::Naming;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;

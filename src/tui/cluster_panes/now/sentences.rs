@@ -2,13 +2,13 @@
 
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, Payload};
+use crate::raft::node::event::words::joined;
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::Divergence;
-use crate::sim::explain::disturbance::Disturbance;
-use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
-use crate::sim::explain::logs::joined;
-use crate::sim::explain::situation::{LeaderNews, Phase, Situation};
+use crate::sim::explain::facts::conflict::Divergence;
+use crate::sim::explain::facts::disturbance::Disturbance;
+use crate::sim::explain::facts::links::{LinkFault, as_one_way, has_filtered_link};
+use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
 use crate::sim::explain::wording::names::{Naming, distinct_in_brief};
 use crate::sim::explain::wording::removed::describe_suffix;

@@ -5,7 +5,7 @@ pub(crate) mod draw;
 pub(crate) mod keys;
 
 use crate::session::why::facts_of;
-use crate::sim::explain::reach::Reach;
+use crate::sim::explain::facts::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, BranchEnd, Pane};

@@ -4,7 +4,7 @@ pub(crate) mod draw;
 pub(crate) mod keys;
 
 use crate::raft::ids::NodeId;
-use crate::sim::explain::election::deliver_oldest;
+use crate::sim::explain::facts::election::deliver_oldest;
 use crate::tui::cluster_panes::network::inbox;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;

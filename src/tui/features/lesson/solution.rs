@@ -13,7 +13,7 @@ use crate::sim::cluster::action::{
     RequestTarget,
 };
 use crate::sim::cluster::{Action, ClusterView, EventBuffer};
-use crate::sim::explain::election::deliver_oldest;
+use crate::sim::explain::facts::election::deliver_oldest;
 use crate::sim::play::Run;
 use crate::sim::play::lesson::Task;
 use crate::sim::play::print::{action_text, statement_text};

@@ -5,7 +5,7 @@
 use super::plan::Plan;
 use crate::session::{Simulation, given_state};
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::Logs;
+use crate::sim::exam::Logs;
 use crate::sim::play::parse_play_with_defaults;
 use crate::sim::play::statement::Play;
 use crate::tui::state::{App, Run, SERVERS_MAX};

@@ -5,7 +5,7 @@ use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation, given_state};
 use crate::sim::cluster::action::{Heal, NetworkAction};
 use crate::sim::cluster::{Action, Setup};
-use crate::sim::explain::logs::{Analysis, Answers, Logs};
+use crate::sim::exam::{Analysis, Answers, Logs};
 use crate::sim::play::{parse_play, parse_play_with_defaults};
 use crate::tui::features::lesson;
 use crate::tui::state::layout::below_heading;

@@ -1,7 +1,7 @@
 //! Draws the Answers pane and the editor, by calling their widgets.
 
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::logs::Subject;
+use crate::sim::exam::Subject;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::cluster_panes::logs::given;
 use crate::tui::state::layout::Layout;

@@ -2,7 +2,7 @@
 
 use super::{answers, draw};
 use crate::session::{Simulation, given_state};
-use crate::sim::explain::logs::{Analysis, RunFacts, omissions};
+use crate::sim::exam::{Analysis, RunFacts, omissions};
 use crate::sim::history::Moment;
 use crate::tui::features::prompt;
 use crate::tui::state::log_panes::FaultEdit;

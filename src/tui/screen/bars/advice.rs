@@ -2,7 +2,7 @@
 
 use crate::raft::ids::NodeId;
 use crate::session::chaos::Chaos;
-use crate::sim::explain::election::{self, Advice, Choice, Election};
+use crate::sim::explain::facts::election::{self, Advice, Choice, Election};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::View;

@@ -6,7 +6,7 @@ use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::first_conflict_between;
+use crate::sim::explain::facts::conflict::first_conflict_between;
 use crate::sim::explain::wording::client_texts::{
     ClientTexts, Keep, NEIGHBOURS, Ruler, escaped, in_log, in_request,
 };

@@ -3,7 +3,7 @@
 use super::list::Canvas;
 use super::{AnswersPane, Item, Question};
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::{Logs, Subject, Verdict};
+use crate::sim::exam::{Logs, Subject, Verdict};
 
 /// An operation on the pane, triggered by a key.
 #[derive(Clone, Copy)]

@@ -1,7 +1,7 @@
 //! Draws the list of answers. Unlike the rows of other lists, an answer may take several lines.
 
 use super::{AnswersPane, Item, Question};
-use crate::sim::explain::logs::{Subject, Verdict};
+use crate::sim::exam::{Subject, Verdict};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;

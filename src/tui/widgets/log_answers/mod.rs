@@ -14,7 +14,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
 use crate::raft::node::NodeSettings;
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
+use crate::sim::exam::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
 use crate::sim::history::Moment;
 use crate::tui::toolkit::scroll::Scroll;
 

@@ -3,8 +3,8 @@
 use super::rows::{Origin, Rows};
 use super::{CORRECT_FIRST, Original};
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::notation::{self, ServerRow};
-use crate::sim::explain::logs::{Logs, LogsError};
+use crate::sim::exam::notation::{self, ServerRow};
+use crate::sim::exam::{Logs, LogsError};
 use std::sync::Arc;
 
 #[derive(Clone, PartialEq, Eq, Debug)]

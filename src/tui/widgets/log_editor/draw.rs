@@ -3,8 +3,8 @@
 use super::LogEditor;
 use super::messages::Tone;
 use crate::raft::text::visible;
-use crate::sim::explain::logs::Verdict;
-use crate::sim::explain::logs::notation::{self, ServerRow, span_in};
+use crate::sim::exam::Verdict;
+use crate::sim::exam::notation::{self, ServerRow, span_in};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;

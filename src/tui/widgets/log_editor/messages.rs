@@ -3,7 +3,7 @@
 use super::draft::Reading;
 use super::{Findings, LogEditor};
 use crate::raft::text::join_with;
-use crate::sim::explain::logs::{Answers, Row, Subject, Verdict};
+use crate::sim::exam::{Answers, Row, Subject, Verdict};
 
 const FORMAT_HELP: &str = "Type the term of each entry, with / between servers and - for an empty log, as in 1 1 2 / 1 1 / -. \
     You can also paste lines or a table.";

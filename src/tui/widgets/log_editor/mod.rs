@@ -14,9 +14,7 @@ pub(crate) use draw::Canvas;
 use crate::raft::ids::NodeId;
 use crate::raft::text::unify_line_ends;
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{
-    Analysis, Answers, Logs, LogsError, RowChanges, RunFacts, Verdict,
-};
+use crate::sim::exam::{Analysis, Answers, Logs, LogsError, RowChanges, RunFacts, Verdict};
 use crate::sim::play::{Run, parse_play_with_defaults};
 use crate::tui::toolkit::line_editor::{CursorMove, Edit};
 use draft::{Draft, Reading};

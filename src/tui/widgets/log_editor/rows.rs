@@ -1,7 +1,7 @@
 //! The editor's text field: a list of rows that remember their servers, and a cursor.
 
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::notation::{self, ServerRow, span_in};
+use crate::sim::exam::notation::{self, ServerRow, span_in};
 use crate::tui::toolkit::line_editor::{Edit, LineCursor};
 use std::ops::Range;
 

@@ -2,7 +2,7 @@
 
 use super::{FIGURE_7, analyse, run_all_plays, run_text};
 use crate::support::loops::LoopGuard;
-use granary::explain::logs::{Analysis, Logs, Verdict};
+use granary::exam::{Analysis, Logs, Verdict};
 use granary::ids::{Index, Term};
 
 fn lines(text: &str) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use super::{analyse, run_all_plays, text_of};
 use crate::support::effort::short_or_long;
-use granary::explain::logs::{Subject, Verdict};
+use granary::exam::{Subject, Verdict};
 use granary::rng::{Purpose, SeededRng};
 use std::collections::{HashMap, HashSet};
 

@@ -3,8 +3,8 @@
 use crate::support::effort::short_or_long;
 use granary::check::DiskLosses;
 use granary::cluster::{ClusterView, EventBuffer};
+use granary::exam::{Analysis, Logs, Subject, Verdict};
 use granary::explain::WhyQuestion;
-use granary::explain::logs::{Analysis, Logs, Subject, Verdict};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::{Index, NodeId, Term};
 use granary::play::print::action_text;

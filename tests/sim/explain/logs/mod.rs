@@ -15,7 +15,7 @@ mod stale_leaders;
 mod state;
 mod whole_states;
 
-use granary::explain::logs::{Analysis, Answers, Logs, Subject, Verdict};
+use granary::exam::{Analysis, Answers, Logs, Subject, Verdict};
 use granary::ids::Term;
 use granary::play::{BUDGET, NoObserver, Run, parse_play, run_play};
 

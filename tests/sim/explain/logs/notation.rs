@@ -2,7 +2,7 @@
 
 use super::analyse;
 use crate::support::effort::short_or_long;
-use granary::explain::logs::Logs;
+use granary::exam::Logs;
 use granary::rng::{Purpose, SeededRng};
 
 fn is_guess(logs: &Logs) -> bool {

@@ -1,7 +1,7 @@
 //! Reading logs in the forms that people type and paste.
 
 use crate::support::choices::{Choices, random};
-use granary::explain::logs::Logs;
+use granary::exam::Logs;
 
 fn read(text: &str) -> Logs {
     Logs::parse(text).unwrap_or_else(|error| panic!("{text:?}: {error}"))

@@ -1,7 +1,7 @@
 //! Properties of reading that hold for every text, checked on generated clusters in many forms.
 
 use crate::support::effort::short_or_long;
-use granary::explain::logs::{Analysis, Logs};
+use granary::exam::{Analysis, Logs};
 use granary::rng::{Purpose, SeededRng};
 use std::fmt::Write;
 

@@ -2,7 +2,7 @@
 
 use super::{FIGURE_7, analyse, run_text, terms_of, text_of};
 use crate::support::effort::short_or_long;
-use granary::explain::logs::Repair;
+use granary::exam::Repair;
 use granary::ids::{Index, NodeId, Term};
 use granary::rng::{Purpose, SeededRng};
 use std::fmt::Write;

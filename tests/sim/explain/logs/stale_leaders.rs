@@ -3,7 +3,7 @@
 use super::brute_force::{Log, State, has, length, lists, prefixes, random_state};
 use super::{analyse, run_text, text_of};
 use crate::support::effort::short_or_long;
-use granary::explain::logs::{Row, Subject, Verdict};
+use granary::exam::{Row, Subject, Verdict};
 use granary::rng::{Purpose, SeededRng};
 
 fn row_about(rows: &[Row], entry: Log) -> Option<&Row> {

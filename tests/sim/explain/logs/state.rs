@@ -4,7 +4,7 @@ use super::repair::random_logs;
 use super::{analyse, run_text};
 use crate::support::effort::short_or_long;
 use granary::check::Violation;
-use granary::explain::logs::Verdict;
+use granary::exam::Verdict;
 use granary::ids::NodeId;
 use granary::play::{BUDGET, NoObserver, parse_play, run_play};
 use granary::rng::{Purpose, SeededRng};
@@ -50,7 +50,7 @@ fn every_form_gives_the_same_state() {
     ];
     let mut wrong = Vec::new();
     for text in forms {
-        let found = match granary::explain::logs::Logs::parse(text) {
+        let found = match granary::exam::Logs::parse(text) {
             Ok(logs) => format!("{logs}: {}", start_of(text)),
             Err(error) => error.to_string(),
         };
@@ -71,7 +71,7 @@ fn a_table_with_columns_for_variables_is_refused_instead_of_misread() {
         "server,log,votedFor",
     ] {
         let text = format!("Question 4\n{header}\nS1 3 1 1 3\nS2 3 1 1");
-        let error = granary::explain::logs::Logs::parse(&text).expect_err(header).to_string();
+        let error = granary::exam::Logs::parse(&text).expect_err(header).to_string();
         assert!(
             error.starts_with(&format!(
                 "line 2: cannot read `{header}`: variables cannot have columns"
@@ -146,7 +146,7 @@ fn a_text_that_could_be_misread_is_refused() {
         "S1 A 1 1\nS2 B 1",
         "S1: 1 1 (2, crashed)",
     ] {
-        let result = granary::explain::logs::Logs::parse(text);
+        let result = granary::exam::Logs::parse(text);
         assert!(result.is_err(), "{text}: {result:?}");
     }
 }

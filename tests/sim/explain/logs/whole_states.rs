@@ -6,7 +6,7 @@
 use super::brute_force::{Log, has, length, lists, prefixes};
 use super::{analyse, run_text};
 use crate::support::effort::short_or_long;
-use granary::explain::logs::{Answers, Verdict};
+use granary::exam::{Answers, Verdict};
 use granary::rng::{Purpose, SeededRng};
 use std::collections::HashSet;
 

@@ -8,7 +8,7 @@ use super::predictions;
 use super::truth::{Truth, ids, image, named};
 use granary::cluster::NodeView;
 use granary::explain::claim::Claim;
-use granary::explain::server_status::{MemberStatus, TimerStatus};
+use granary::explain::facts::server_status::{MemberStatus, TimerStatus};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::LogPosition;
 use granary::node::{RuleName, Tally};

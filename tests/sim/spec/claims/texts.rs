@@ -2,7 +2,7 @@
 
 use super::super::state::Verdict;
 use granary::explain::claim::Claim;
-use granary::explain::server_status::{MemberStatus, TimerStatus};
+use granary::explain::facts::server_status::{MemberStatus, TimerStatus};
 use granary::explain::why::Answer;
 use granary::node::{RuleName, Rules, Tally};
 
