@@ -13,7 +13,7 @@ use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{LessonProgress, Simulation};
 use granary::tui::app::frame::frame;
-use granary::tui::app::handlers::export::ExportError;
+use granary::tui::features::saving::ExportError;
 use granary::tui::frontends::window::{Device, Window};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key};

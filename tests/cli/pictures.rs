@@ -53,7 +53,7 @@ fn with_keys(mut frame: Buffer, keys: &[&str], effect: &str) -> Buffer {
 fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
     for palette in [Palette::Dark, Palette::Light] {
         let mut app = App::new(Simulation::new(Setup::paper()));
-        app.ui.preferences.theme = Theme::new(palette, false);
+        app.preferences.theme = Theme::new(palette, false);
         let mut window = LiveWindow::of(app);
         window.press(OPENING);
         let mut pictures = Vec::new();

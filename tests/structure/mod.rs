@@ -1,9 +1,9 @@
 //! Checks of the project itself: its layers, its public names, its texts and pictures, and the rules for tests.
 
+pub mod drawing;
 pub mod hangs;
 pub mod isolation;
 pub mod layers;
 pub mod manual_pictures;
 pub mod texts;
-pub mod window_state_writers;
 pub mod window_structure;

@@ -7,43 +7,12 @@ use crate::structure::layers::{
 };
 use std::collections::BTreeSet;
 
-/// The methods of `App` that features call. Imports do not show these calls, although they lead to a higher folder. Before
-/// you add one, see whether the work can be a function of a feature or a method of `Ui`.
-const APP_METHODS_FOR_FEATURES: [&str; 29] = [
-    "act",
-    "cancel_work",
-    "check_idle",
-    "click_key_hint",
-    "close_or_cancel",
-    "deliver_with_report",
-    "finish_animation",
-    "leave_play",
-    "move_in_time",
-    "open_new_cluster",
-    "open_play",
-    "report_search_result",
-    "report_travel",
-    "return_to_earlier_run",
-    "run_binding",
-    "run_handler",
-    "run_menu_action",
-    "run_one_step",
-    "run_plan",
-    "save_as",
-    "screen_as_plain_text",
-    "select_event",
-    "select_server_by_number",
-    "select_what_event_mentions",
-    "send_loop_request",
-    "start_action",
-    "start_over",
-    "switch_to",
-    "view",
-];
-const _: () = assert!(APP_METHODS_FOR_FEATURES.len() <= 30);
+/// The most files with `impl App`, and the most fields of `Ui`.
+const APP_FILES_MAX: usize = 12;
+const UI_FIELDS_MAX: usize = 20;
 
 /// Code that asks about lessons, questions, tasks or role play.
-const QUESTIONS_ABOUT_TEACHING: [&str; 22] = [
+const QUESTIONS_ABOUT_TEACHING: [&str; 21] = [
     "playing_as",
     ".hides_answers",
     ".played",
@@ -58,7 +27,6 @@ const QUESTIONS_ABOUT_TEACHING: [&str; 22] = [
     "lesson",
     "lecture",
     "has_answered",
-    "ui.text",
     "Pane::Text",
     "Pane::Be",
     "open_choices",
@@ -95,6 +63,16 @@ fn each_faulty_import_is_found() {
         ("features/rules/mod.rs", "crate::tui::features::branches::open(app)", "uses `branches`"),
         ("features/help/mod.rs", "use crate::tui::features;", "imports `features` as a whole"),
         ("app/keys.rs", "crate::tui::view::View::of(simulation, ui)", "uses `view`"),
+        ("state/ui.rs", "use crate::tui::features::help::draw;", "uses `features`"),
+        ("features/help/state.rs", "use crate::tui::view_model::words;", "uses `view_model`"),
+        ("features/help/state.rs", "use crate::tui::features::menu;", "uses `features`"),
+        ("features/help/state.rs", "use super::search;", "leaves its folder by `super`"),
+        ("features/help/state.rs", "fn close(app: &mut App) {}", "names `App`"),
+        (
+            "features/help/state.rs",
+            "struct Help {\n    pub(crate) page: usize,\n}",
+            "has a field that others can write",
+        ),
         ("state/mod.rs", "use super::app;", "leaves its folder by `super`"),
         ("state/ui.rs", "use super::super::app;", "leaves its folder by `super`"),
         ("cluster_panes/logs/mod.rs", "use super::super::app;", "leaves its folder by `super`"),
@@ -108,7 +86,9 @@ fn each_faulty_import_is_found() {
     }
     let allowed = "//! See crate::tui::frontends.\nuse super::super::keys;\nuse crate::tui::{app::frame, state::App};\n\
                    use ratatui::buffer::Buffer;\nimpl App {\n}";
-    assert!(import_faults("app/handlers/time.rs", allowed).is_empty());
+    assert!(import_faults("app/keys/time.rs", allowed).is_empty());
+    let allowed = "use crate::tui::features::help::state::Help;";
+    assert!(import_faults("state/overlay.rs", allowed).is_empty());
     let allowed = "use super::draw;\nuse crate::tui::features::{alarm, lesson::tasks};";
     assert!(import_faults("features/rules/keys.rs", allowed).is_empty());
 }
@@ -122,29 +102,17 @@ fn the_window_introduces_the_listed_folders() {
 }
 
 #[test]
-fn features_call_only_the_listed_methods_of_the_app() {
-    // The macros for rows expand in the features.
-    let mut called = app_methods_called(include_str!("../../src/tui/view_model/keymap/row.rs"));
-    for (path, text) in sources_below("src/tui/features") {
-        let code = without_comments(&text);
-        let parameters = code.matches(": &App").count() + code.matches("mut App").count();
-        let named_app =
-            ["app: &App", "app: &mut App", "app: &'a mut App"].map(|it| code.matches(it).count());
-        assert_eq!(
-            parameters,
-            named_app.iter().sum::<usize>(),
-            "in {path}, every `App` must be called `app`"
-        );
-        called.extend(app_methods_called(&text));
-    }
-    assert_eq!(Vec::from_iter(called), APP_METHODS_FOR_FEATURES);
-}
-
-#[test]
-fn a_call_of_a_method_of_the_app_is_found() {
-    let text =
-        "app.ui.say(x); app\n    .work(1); let f = App::report; app.now + 1 // more\n// app.fork()";
-    assert_eq!(Vec::from_iter(app_methods_called(text)), ["report", "work"]);
+fn the_app_and_its_state_stay_small() {
+    let files = sources_below("src/tui").into_iter().filter(|(_, text)| has_impl("App", text));
+    let files: Vec<_> = files.map(|(path, _)| path).collect();
+    assert!(
+        (1..=APP_FILES_MAX).contains(&files.len()),
+        "make it a function of a feature: {files:?}"
+    );
+    let code = without_comments(include_str!("../../src/tui/state/ui.rs"));
+    let (_, body) = code.split_once("pub struct Ui {\n").expect("this file defines `Ui`");
+    let fields = body.lines().take_while(|line| *line != "}").count();
+    assert!((1..=UI_FIELDS_MAX).contains(&fields), "`Ui` has {fields} fields");
 }
 
 /// The simulation returns each outcome only once. A feature that took one could lose an alarm.
@@ -173,7 +141,10 @@ fn the_table_of_bindings_only_names_the_rows_of_features() {
             "a row of {group} belongs in a `keys.rs`"
         );
     }
-    for line in code.lines().filter(|line| line.contains("_key(")) {
+    // One row blocks the keys of other features at a question, so it has to name their handlers.
+    let (before, rest) = code.split_once("withheld_at_question(").expect("the table has that row");
+    let (_, after) = rest.split_once("]),").expect("the row ends");
+    for line in before.lines().chain(after.lines()).filter(|line| line.contains("_key(")) {
         for feature in feature_layers().concat() {
             assert!(
                 !line.contains(&format!("{feature}::")),
@@ -239,7 +210,14 @@ fn import_faults(path: &str, text: &str) -> Vec<String> {
     if path == "mod.rs" {
         return Vec::new();
     }
-    let code = without_comments(text).replace("ratatui::", "");
+    let mut code = without_comments(text).replace("ratatui::", "");
+    // A feature's `state.rs` belongs to the layer of `state`.
+    for feature in feature_layers().concat() {
+        code = code.replace(&format!("features::{feature}::state::"), "state::");
+        if path == format!("features/{feature}/state.rs") {
+            return [import_faults("state/mod.rs", text), ownership_faults(&code)].concat();
+        }
+    }
     let (folder, mut inner_path) = path.split_once('/').unwrap_or_default();
     let Some(mut faults) = uses_upwards(folder, &names_after("tui::", &code), &folder_layers())
     else {
@@ -266,6 +244,21 @@ fn import_faults(path: &str, text: &str) -> Vec<String> {
     faults
 }
 
+/// What lets a feature's state depend on the whole window, or lets other features write it.
+fn ownership_faults(code: &str) -> Vec<String> {
+    let words: BTreeSet<_> = code.split(|it: char| !it.is_alphanumeric()).collect();
+    let wholes = ["App", "Ui", "View"].into_iter().filter(|name| words.contains(name));
+    let mut faults: Vec<_> = wholes.map(|name| format!("names `{name}`")).collect();
+    let is_open_field = |line: &str| {
+        let rest = line.strip_prefix("    pub ").or_else(|| line.strip_prefix("    pub(crate) "));
+        rest.is_some_and(|rest| !rest.starts_with("fn "))
+    };
+    if code.lines().any(is_open_field) {
+        faults.push("has a field that others can write".to_owned());
+    }
+    faults
+}
+
 /// A fault for each import that is not from a lower layer. `None` if the user is in no layer.
 fn uses_upwards(user: &str, imports: &[String], layers: &[Vec<&str>]) -> Option<Vec<String>> {
     let layers_above = |name: &str| layers.iter().position(|layer| layer.contains(&name));
@@ -274,18 +267,6 @@ fn uses_upwards(user: &str, imports: &[String], layers: &[Vec<&str>]) -> Option<
     let upwards =
         imports.iter().filter(|name| *name != user && layers_above(name) <= Some(own_layer));
     Some(upwards.map(|name| format!("uses `{name}`")).collect())
-}
-
-fn app_methods_called(text: &str) -> BTreeSet<String> {
-    let code: String = without_comments(text).split_whitespace().collect();
-    let mut methods: BTreeSet<_> = names_after("App::", &code).into_iter().collect();
-    for rest in code.split("app.").skip(1) {
-        let name = first_word(rest);
-        if rest[name.len()..].starts_with('(') {
-            methods.insert(name);
-        }
-    }
-    methods
 }
 
 /// The functions of the session whose signatures return a `StatementOutcome`.

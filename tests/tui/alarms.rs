@@ -77,14 +77,14 @@ fn a_running_clock_stops_at_the_violating_step_and_can_resume() {
         if overlay(&window) != Some(Pane::Alarm) {
             continue;
         }
-        assert!(!window.app.ui.is_running);
+        assert!(!window.app.ui.clock.is_running());
         let newest = window.app.simulation.violations().last().expect("it rang").clone();
         assert_eq!(window.view().now(), newest.tick);
         assert!(window.view().is_mid_tick(), "not a tick later");
         assert!(!window.app.simulation.is_busy());
         rang.push(newest.invariant);
         window.keys("space");
-        assert!(window.app.ui.is_running, "towards the disaster");
+        assert!(window.app.ui.clock.is_running(), "towards the disaster");
     }
     assert_eq!(rang, violated(&window), "each rang once");
     assert!(rang.contains(&Invariant::StateMachineSafety), "{rang:?}");
@@ -272,7 +272,7 @@ fn every_rule_opens_its_play_and_u_goes_back() {
         assert!(window.app.simulation.play().is_none());
         assert_eq!(window.app.simulation.history().here(), here);
     }
-    assert_eq!(window.app.ui.focused_pane(), Pane::Logs);
+    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Logs);
 }
 
 #[test]

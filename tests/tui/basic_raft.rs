@@ -62,7 +62,11 @@ fn a_crashed_leader_is_replaced_and_restarts_from_its_disk() {
     assert!(leader > NodeId(1));
     window.sees(&format!("★ {leader} leads term "));
     assert!(window.row(&format!("{leader} ")).contains("★ LEADER"));
-    assert_eq!(window.app.ui.selected, NodeId(1), "what is done next is meant for the same one");
+    assert_eq!(
+        window.app.ui.selection.server(),
+        NodeId(1),
+        "what is done next is meant for the same one"
+    );
     window.keys("r");
     assert!(window.row("s1").contains("● follower"), "{}", window.shown());
     window.line("settle");

@@ -312,7 +312,7 @@ fn a_run_survives_repeated_reloads() {
     tab.press(&["s", "s", "4", "x"]);
     let once = tab.load_again("");
     once.sees("tick    2").sees("✗ DOWN");
-    assert_eq!(once.window.app.ui.selected.0, 4);
+    assert_eq!(once.window.app.ui.selection.server().0, 4);
     // Nothing has happened since the reload, so the stored run must still be there.
     let mut twice = once.load_again("");
     twice.press(&["s"]).sees("tick    3").sees("✗ DOWN");
@@ -539,7 +539,7 @@ fn the_questions_that_a_link_leads_past_can_still_be_answered() {
 
 #[test]
 fn chaos_survives_a_reload_only_if_it_was_still_on() {
-    let has_chaos = |tab: &Tab| tab.window.app.ui.is_running;
+    let has_chaos = |tab: &Tab| tab.window.app.ui.clock.is_running();
     let mut tab = Tab::open("chaos");
     assert!(has_chaos(tab.load_again("chaos").load_again("chaos").sees("chaos")));
     tab.press(&[" ", ":", "chaos\r"]).sees("chaos is off");

@@ -93,7 +93,7 @@ impl Survey {
 
     fn add_window(&mut self, window: &mut TestWindow) {
         self.add(|palette, terminal| {
-            set_up(&mut window.app.ui.preferences, palette, terminal);
+            set_up(&mut window.app.preferences, palette, terminal);
             window.frame()
         });
     }
@@ -141,7 +141,7 @@ fn all_text_of_every_view_is_readable_in_every_term() {
     let mut survey = Survey::default();
     for (run, size) in runs.iter().flat_map(|run| [(run, (80, 24)), (run, (200, 50))]) {
         let app = after(5, run).app;
-        assert!(app.ui.prompt.is_none(), "{run} was refused");
+        assert!(!app.ui.prompt.is_open(), "{run} was refused");
         for keys in VIEWS.iter().chain(&overlays) {
             survey.add_window(TestWindow { app: app.clone(), size }.keys(keys));
         }
@@ -185,7 +185,7 @@ fn cards_and_the_selected_row_stand_out_from_every_background() {
             if rgb(terminal.background)[1] > 128 { Palette::Light } else { Palette::Dark };
         for keys in ["", "L"] {
             let mut window = after(3, "crash s2");
-            set_up(&mut window.app.ui.preferences, palette, &terminal);
+            set_up(&mut window.app.preferences, palette, &terminal);
             let fills: HashSet<_> =
                 window.keys(keys).frame().content.iter().map(|cell| cell.bg).collect();
             // Where the theme paints its own background, the terminal's cannot be seen.
@@ -205,7 +205,7 @@ fn on_an_unknown_background_an_uncommitted_command_has_no_fill() {
     for palette in [Palette::Any, Palette::Sixteen] {
         for keys in ["", "1 x"] {
             let mut window = after(5, CONFLICT).sized(120, 30);
-            window.app.ui.preferences.theme = Theme::new(palette, false);
+            window.app.preferences.theme = Theme::new(palette, false);
             let position = window.keys(keys).position_of("x=5");
             assert_eq!(window.frame()[position].bg, Color::Reset);
         }
@@ -227,7 +227,7 @@ fn no_term_has_the_grey_of_a_crashed_server() {
 fn a_saved_picture_does_not_depend_on_the_background() {
     let [on_black, on_grey] = [[0; 3], [38; 3]].map(|background| {
         let mut window = TestWindow::of(3);
-        window.app.ui.preferences.set_background_color(Some(background));
+        window.app.preferences.set_background_color(Some(background));
         window.keys("t W Ctrl-U a.svg").press(Key::plain(KeyCode::Enter))
     });
     assert!(matches!(on_black, LoopRequest::Save { .. }) && on_black == on_grey);
@@ -238,7 +238,7 @@ fn only_the_subject_has_the_strongest_style() {
     for (palette, name) in Palette::ALL {
         let mut window = after(7, "elect s6").sized(140, 40);
         let theme = Theme::new(palette, false);
-        window.app.ui.preferences.theme = theme;
+        window.app.preferences.theme = theme;
         let mut look_of = |words: &str| {
             let position = window.position_of(words);
             let cell = &window.frame()[position];

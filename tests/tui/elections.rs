@@ -94,7 +94,7 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
     window.keys("4");
     assert_eq!(window.status_line(), "nothing from s4: choose from 1 3 5");
     window.keys("3").misses("hear next?");
-    assert_eq!(window.app.ui.selected, NodeId(2));
+    assert_eq!(window.app.ui.selection.server(), NodeId(2));
     assert!(window.row("s2").contains("● follower  ▸s3"), "{}", window.shown());
     assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"));
     window.sees("s4 will hear s1 first, and the vote will be split").misses("split vote in");
@@ -106,7 +106,7 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
 fn esc_cancels_the_choice_and_other_keys_keep_their_meaning() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 3 t 2 < Esc").misses("hear next?").keys("3");
-    assert_eq!((window.app.ui.selected, window.view().flight_count()), (NodeId(3), 8));
+    assert_eq!((window.app.ui.selection.server(), window.view().flight_count()), (NodeId(3), 8));
     window.keys("< x").misses("hear next?").sees("s3  ✗ DOWN");
 }
 
@@ -273,7 +273,7 @@ fn the_footer_offers_e_while_vote_messages_are_in_flight() {
                 while has_votes(&window) {
                     guard.count();
                     // The response to a key covers the footer until the next key.
-                    window.app.ui.status = None;
+                    window.app.ui.status.clear();
                     assert!(footer(&mut window).contains("e step"), "{}", window.shown());
                     window.keys("e");
                 }

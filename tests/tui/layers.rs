@@ -3,8 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{TWO_LEADERS, after};
 use granary::tui::screen::screen_reader::screen_reader_text;
-use granary::tui::state::Pane;
-use granary::tui::state::prompt::PromptKind;
+use granary::tui::state::{Pane, PromptKind};
 use granary::tui::toolkit::input::Input;
 
 fn paste(window: &mut TestWindow, text: &str) {
@@ -21,14 +20,14 @@ fn escape_and_pastes_go_to_the_topmost_layer() {
     window.keys("n ? * :");
     paste(&mut window, "crash s3");
     assert_eq!(spoken(&window).trim(), ":crash s3");
-    assert_eq!(window.app.ui.opened.typed, "");
+    assert_eq!(window.help_search(), "");
 
     window.keys("Esc");
-    assert!(window.app.ui.prompt.is_none());
+    assert!(!window.app.ui.prompt.is_open());
     // The list of all keys returns to the help's main page before the help closes.
     assert_eq!(window.keys("Esc").app.ui.top_pane(), Some(Pane::Help));
     paste(&mut window, "Log Matching");
-    assert_eq!(window.app.ui.opened.typed, "Log Matching");
+    assert_eq!(window.help_search(), "Log Matching");
 
     assert_eq!(window.keys("Esc").app.ui.top_pane(), Some(Pane::Text));
     assert_eq!(window.keys("Esc").app.ui.top_pane(), None);
@@ -41,12 +40,12 @@ fn over_a_prompt_the_editor_gets_keys_but_not_pastes() {
     let mut window = after(5, TWO_LEADERS);
     window.keys("I");
     let editor_text = spoken(&window);
-    window.app.ui.open_prompt(PromptKind::Command, "open ");
+    window.app.ui.prompt.open(PromptKind::Command, "open ");
     paste(&mut window, "My Plays");
     window.keys("Ctrl-U");
     assert_eq!(spoken(&window).lines().last().map(str::trim), Some(":open My Plays"));
 
-    window.app.ui.prompt = None;
+    window.app.ui.prompt.close();
     assert_ne!(spoken(&window), editor_text, "Ctrl-U must have cleared the editor");
 }
 

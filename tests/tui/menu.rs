@@ -75,7 +75,7 @@ fn the_menu_stays_with_its_server_when_the_leader_changes() {
     window.app.simulation.queue_line("elect s2; settle").expect("these are statements");
     window.finish_work();
     window.sees("s2 leads");
-    assert_eq!(window.app.ui.selected, NodeId(1));
+    assert_eq!(window.app.ui.selection.server(), NodeId(1));
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn long_lists_take_the_whole_lower_half_of_a_small_screen() {
 #[test]
 fn the_columns_of_the_lecture_have_headings() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.ui.presents = true;
+    window.app.ui.display.set_presenting(true);
     assert!(window.row("role").contains("term"));
 }
 
@@ -153,8 +153,8 @@ fn in_a_task_the_menu_lists_only_allowed_actions() {
 #[test]
 fn the_clock_pauses_while_the_menu_is_open() {
     let mut window = with_stored_key();
-    assert!(!window.keys("space A").app.ui.is_running);
-    assert!(window.keys("Down Down Enter").app.ui.is_running);
+    assert!(!window.keys("space A").app.ui.clock.is_running());
+    assert!(window.keys("Down Down Enter").app.ui.clock.is_running());
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! What holds for every pane.
 
+use crate::support::window::blank_app;
 use crate::support::window::frame_text::blank;
 use crate::support::window::scenarios::{TWO_LEADERS, VIEWS, after};
 use granary::tui::screen::draw::draw;
-use granary::tui::state::Ui;
 use std::collections::BTreeSet;
 
 #[test]
@@ -13,9 +13,9 @@ fn a_session_restores_the_focus_of_every_pane() {
         let mut window = after(5, TWO_LEADERS).sized(200, 60);
         window.keys(keys);
         for _ in 0..8 {
-            let words = window.keys("Tab").app.ui.focus_words();
-            let mut restored = Ui::default();
-            restored.restore_focus(&words, 0);
+            let words = window.keys("Tab").app.focus_words();
+            let mut restored = blank_app();
+            restored.restore_focus(&words);
             assert_eq!(restored.focus_words(), words);
             names.extend(words.split(' ').next_back().map(str::to_owned));
         }

@@ -92,8 +92,8 @@ fn key_to(verb: &str) -> &'static str {
 #[test]
 fn the_keys_in_its_table_do_what_it_says() {
     let mut window = TestWindow::of(5);
-    assert!(window.keys(key_to("run")).app.ui.is_running);
-    assert!(!window.keys(key_to("run")).app.ui.is_running);
+    assert!(window.keys(key_to("run")).app.ui.clock.is_running());
+    assert!(!window.keys(key_to("run")).app.ui.clock.is_running());
     window.keys(key_to("advance")).sees("tick    1");
     window.keys("1").keys(key_to("time out")).sees("CANDIDATE");
     window.keys(key_to("step")).sees("s2 votes for s1").misses("s3 votes for s1");
@@ -103,7 +103,7 @@ fn the_keys_in_its_table_do_what_it_says() {
     window.keys(key_to("split")).keys("14|235 Enter").sees("split 14│235");
     window.keys(key_to("heal")).sees("5 of 5 connected");
     window.keys(key_to("go back")).sees("IN PAST");
-    assert!(window.keys(key_to("projector")).app.ui.presents);
+    assert!(window.keys(key_to("projector")).app.ui.display.presents());
     TestWindow::of(5).keys(key_to("list")).sees("What a log is for");
     TestWindow::of(5).keys(&[key_to("next"); 3].join(" ")).sees("s2 leads term 1");
 }

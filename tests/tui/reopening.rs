@@ -11,6 +11,7 @@ use granary::ids::Tick;
 use granary::play::{Verdict, parse_play};
 use granary::rng::{Purpose, SeededRng};
 use granary::session::{At, BUDGET, NoObserver, OpenPlay, Page, Simulation, run_play};
+use granary::tui::features::saving;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Key, KeyCode};
 
@@ -110,7 +111,7 @@ fn save(window: &TestWindow) -> (String, String) {
     let mut copy = TestWindow { app: window.app.clone(), size: window.size };
     let request = copy.keys("W run.play").press(Key::plain(KeyCode::Enter));
     let LoopRequest::Save { name, text, .. } = request else { panic!("{}", copy.shown()) };
-    copy.app.saved(&name, Ok(()));
+    saving::saved(&mut copy.app, &name, Ok(()));
     (text, copy.status_line())
 }
 
@@ -174,11 +175,12 @@ fn walk(name: &str, new_window: impl Fn() -> TestWindow) {
                 keys.extend([" ", group, " |"]);
                 window.keys(group);
             }
-            if window.app.ui.is_running {
+            if window.app.ui.clock.is_running() {
                 window.pass_ticks(below(40));
-                window.app.ui.is_running = false;
+                window.app.ui.clock.pause();
             }
-            window.press_until("Esc", |it| it.app.ui.prompt.is_none() && it.app.ui.alarm.is_none());
+            window
+                .press_until("Esc", |it| !it.app.ui.prompt.is_open() && !it.app.ui.alarm.is_open());
             check(&mut window, number == MOVES, &keys);
         }
     }

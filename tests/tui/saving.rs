@@ -10,9 +10,9 @@ use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{At, Simulation};
-use granary::tui::app::handlers::export::ExportError;
-use granary::tui::state::LoopRequest;
-use granary::tui::state::prompt::{Prompt, PromptKind};
+use granary::tui::features::prompt::state::Prompt;
+use granary::tui::features::saving::{self, ExportError};
+use granary::tui::state::{LoopRequest, PromptKind};
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
 /// Presses Enter, and returns the name and the contents of the file that is to be written.
@@ -103,11 +103,11 @@ fn load_and_save_work_without_their_usual_arguments() {
     window.line("load");
     assert_eq!(window.status_line(), "the client has stopped writing");
     window.line("save");
-    assert_eq!(window.app.ui.prompt.as_ref().map(Prompt::kind), Some(PromptKind::Save));
+    assert_eq!(window.app.ui.prompt.get().map(Prompt::kind), Some(PromptKind::Save));
     window.keys("Esc : save my run");
     let asked = window.press(Key::plain(KeyCode::Enter));
     assert!(matches!(&asked, LoopRequest::Save { name, .. } if name == "my run.play"), "{asked:?}");
-    assert!(window.app.ui.prompt.is_none());
+    assert!(!window.app.ui.prompt.is_open());
 }
 
 #[test]
@@ -116,9 +116,9 @@ fn the_suggested_file_name_describes_the_run_and_avoids_existing_files() {
     window.keys("s s s W").sees("save as: 5-servers-tick-3.play");
     let asked = window.press(Key::plain(KeyCode::Enter));
     assert!(matches!(&asked, LoopRequest::Save { over: false, .. }), "{asked:?}");
-    window.app.saved("5-servers-tick-3.play", Err(ExportError::Exists));
+    saving::saved(&mut window.app, "5-servers-tick-3.play", Err(ExportError::Exists));
     window.sees("already exists").sees("save as: 5-servers-tick-3_2.play");
-    window.app.saved("5-servers-tick-3_2.play", Ok(()));
+    saving::saved(&mut window.app, "5-servers-tick-3_2.play", Ok(()));
     window.keys("Esc W").sees("save as: 5-servers-tick-3_2.play").keys("Esc s W");
     window.sees("save as: 5-servers-tick-3_3.play").keys("Esc");
     let mut window = TestWindow::shipped("challenges/two-leaders");
@@ -167,7 +167,7 @@ fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
 /// Saves the run as `demo.play`, and returns the text.
 fn save_demo(window: &mut TestWindow) -> String {
     let (name, text) = saved(window.keys("W demo.play")).expect("it is written");
-    window.app.saved(&name, Ok(()));
+    saving::saved(&mut window.app, &name, Ok(()));
     text
 }
 
@@ -258,9 +258,9 @@ fn slides_that_are_saved_in_the_past_have_the_whole_branch() {
 #[test]
 fn overwriting_a_saved_run_with_an_experiment_needs_a_clear_warning() {
     let mut window = reopen(&save_demo(&mut after(3, DEMO)), None);
-    window.keys("n n").app.saved("demo.play", Err(ExportError::Exists));
+    saving::saved(&mut window.keys("n n").app, "demo.play", Err(ExportError::Exists));
     window.sees("already exists").misses("lacks the rest").keys("Esc 3 x");
-    window.app.saved("demo.play", Err(ExportError::Exists));
+    saving::saved(&mut window.app, "demo.play", Err(ExportError::Exists));
     window.sees("lacks the rest");
 }
 
@@ -273,7 +273,7 @@ fn saving_warns_if_the_rest_of_a_play_cannot_be_run() {
         let mut window = TestWindow::playing(&play);
         assert!(!save_demo(window.keys("n")).contains("Two."), "{rest}");
         window.sees("without the part of the play that has not run");
-        window.app.saved("demo.play", Err(ExportError::Exists));
+        saving::saved(&mut window.app, "demo.play", Err(ExportError::Exists));
         window.sees("lacks the rest");
     }
 }
@@ -308,7 +308,11 @@ fn quitting_names_a_file_only_if_that_opens_the_moment() {
     save_demo(window.line("open figure-7").keys("n"));
     assert_eq!(files(&window), [false, true]);
     saved(window.keys("n W demo.play"));
-    window.app.saved("demo.play", Err(ExportError::Failed("the disk is full".to_owned())));
+    saving::saved(
+        &mut window.app,
+        "demo.play",
+        Err(ExportError::Failed("the disk is full".to_owned())),
+    );
     assert_eq!(files(&window), [false, false]);
 }
 
@@ -323,6 +327,6 @@ fn the_slides_of_a_session_that_was_left_in_the_past_have_the_whole_branch() {
 fn a_printed_command_that_fits_a_row_is_not_split() {
     let mut window = TestWindow::of(5);
     let (name, _) = saved(window.keys("1 t s s s s x s s N W")).expect("it is written");
-    window.app.saved(&name, Ok(()));
+    saving::saved(&mut window.app, &name, Ok(()));
     window.sees("granary-tui 5-servers-tick-4.play --at 'line 11'");
 }

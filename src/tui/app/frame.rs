@@ -1,105 +1,101 @@
-//! Renders a frame: updates the derived state of an [`App`], lays out the screen, and draws it.
+//! Renders a frame: settles an [`App`], lays out the screen, and draws it.
 
-use super::bindings::KEYMAP;
-use super::layers::LAYERS;
-use crate::raft::node::Role;
-use crate::session::Simulation;
+use crate::tui::features::presenter::scenes;
 use crate::tui::features::prompt::{self, completion};
-use crate::tui::features::what_if::answers;
-use crate::tui::features::{lesson, role_play};
+use crate::tui::features::stepping;
 use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
+use crate::tui::screen::presenter;
 use crate::tui::state::layout::{Layout, SizeClass};
-use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, Pane, StatusTopic, Ui};
+use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::theme::{Palette, Theme};
-use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
-
-impl<'a> View<'a> {
-    pub fn of(simulation: &'a Simulation, ui: &'a Ui) -> Self {
-        Self::new(simulation, ui, &PANES, &KEYMAP, LAYERS)
-    }
-}
+use ratatui::layout::Position;
 
 impl App {
-    pub fn view(&self) -> View<'_> {
-        View::of(&self.simulation, &self.ui)
+    /// Prepares the next frame for a screen of this size in cells, and returns its layout.
+    pub fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
+        self.prepare_frame((width, height));
+        self.frame.layout().clone()
     }
 
-    /// Lays out a screen of this size in cells, and clamps the cursors.
-    pub fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
-        self.ui.last_frame.note_size(width, height);
-        self.ui.presents_zoomed &= self.ui.zoom;
-        // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
-        if self.ui.presents && self.ui.zoom && !self.ui.presents_zoomed {
-            self.ui.zoom = false;
-            self.ui.logs_only = true;
+    /// Tells the window the size of its screen, for the inputs that come before the next frame.
+    pub fn resize(&mut self, size: (u16, u16)) {
+        if self.frame.screen_size() != Some(size) {
+            self.frame.set_size(size);
+            self.mark_unsettled();
         }
-        self.ui.logs_only &= self.ui.presents;
-        role_play::apply_be_statements(self);
-        self.follow_leader();
-        self.track_selected_message();
+    }
+
+    /// Settles the features, computes the [`Frame`](crate::tui::state::Frame), and clamps the cursors to its layout.
+    pub(crate) fn prepare_frame(&mut self, size: (u16, u16)) {
+        self.frame.set_size(size);
+        self.settle();
+        self.recent_input.take_unsettled();
         completion::update_completions(self);
-        lesson::sync_text(self);
         prompt::update_preview(self);
-        self.refresh_explanation();
-        self.refresh_stepping();
-        self.refresh_past_steps();
-        answers::update(self);
-        self.ui.reserve_log_space(self.simulation.play().map(|(open, _)| open));
-        self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
+        stepping::refresh_past_steps(self);
+        let open_play = self.simulation.play().map(|(open, _)| open);
+        self.frame.reserve_log_space(open_play, self.ui.display.presents());
+        self.frame.set_minute(self.ui.presenter.minute_at(self.now).map(|(minute, _)| minute));
         // The scene depends on the layout, so the last frame's must not influence it.
-        self.ui.scene.shown = None;
-        let mut layout = self.view().arrange((width, height));
-        self.layout.clone_from(&layout);
-        self.ui.last_frame.note_layout(&layout);
-        self.refresh_scene();
-        if self.view().shows_presenter(&layout) {
-            self.ui.last_frame.now_area = Rect::ZERO;
+        self.frame.set_scene(None);
+        self.frame.set_layout(self.view().arrange(size));
+        scenes::refresh(self);
+        if self.view().shows_presenter(self.frame.layout()) {
+            self.frame.cover_now_pane();
         }
         self.remove_outdated_status();
-        layout.make_room_for_status(status_line::extra_height(&self.ui, layout.area.width));
-        self.layout.clone_from(&layout);
+        let width = self.frame.layout().area.width;
+        self.frame.make_room_for_status(status_line::extra_height(&self.view(), width));
         // If nothing is shown, leave the cursors alone.
-        if layout.class != SizeClass::TooSmall {
-            self.clamp_cursors(&layout);
+        if self.frame.layout().class != SizeClass::TooSmall {
+            self.clamp_cursors();
         }
-        layout
+    }
+
+    /// The layout that the next frame will have, if nothing else changes.
+    pub(crate) fn next_layout(&self) -> Layout {
+        self.view().arrange(self.frame.size())
+    }
+
+    /// Whether the presenter view on the screen offers to zoom in on a conflict.
+    pub(crate) fn offers_zoom_on_logs(&self) -> bool {
+        presenter::offers_zoom(&self.view(), self.frame.layout())
     }
 
     fn remove_outdated_status(&mut self) {
-        let is_outdated = match self.ui.status_topic() {
+        let is_outdated = match self.ui.status.topic() {
             Some(StatusTopic::StillRunning) => !self.simulation.is_busy(),
-            Some(StatusTopic::TooSmallToPresent) => self.view().presenter_fits(&self.layout),
+            Some(StatusTopic::TooSmallToPresent) => self.view().presenter_fits(self.frame.layout()),
             _ => false,
         };
         if is_outdated {
-            self.ui.clear_status();
+            self.ui.status.clear();
         }
-        self.ui.clear_status_if_expired(self.now, self.simulation.view().leader());
+        self.ui.status.clear_if_expired(self.now, self.simulation.view().leader());
     }
 
     /// The cell at which typed text appears, if the frame that was prepared last has a text field.
     pub(crate) fn caret(&self) -> Option<Position> {
-        if self.layout.class == SizeClass::TooSmall {
+        if self.frame.layout().class == SizeClass::TooSmall {
             return None;
         }
         let view = self.view();
         let find_caret = view.open_layers().find_map(|layer| layer.caret)?;
-        find_caret(&view, &self.layout)
+        find_caret(&view, self.frame.layout())
     }
 
-    fn clamp_cursors(&mut self, layout: &Layout) {
+    fn clamp_cursors(&mut self) {
+        let layout = self.frame.layout();
         let view = self.view();
         let top = self.ui.top_pane();
         let needs_clamping = |pane: &Pane| match pane {
             // Counting these two panes' rows is expensive. Their cursors are clamped when drawn or moved.
-            Pane::Why if self.ui.follows_newest => false,
-            Pane::Store if self.ui.focused_pane() != Pane::Store => false,
+            Pane::Why if self.ui.causes.follows_newest() => false,
+            Pane::Store if self.ui.selection.focused_pane() != Pane::Store => false,
             // The help always has at least two rows, so this cursor is in range.
             Pane::Help if self.ui.pane_scroll(Pane::Help).cursor <= 1 => false,
             _ => layout.place(*pane).is_some() || Some(*pane) == top,
@@ -111,39 +107,13 @@ impl App {
         }
     }
 
-    /// Selects the played server or else the leader, unless the user has selected another server.
-    fn follow_leader(&mut self) {
-        // While the action menu is open, keep the selection, or its actions would apply to a different server.
-        let is_following = self.ui.follows_leader && self.ui.opened.pane != Some(Pane::Actions);
-        if let Some(played) = &self.ui.played
-            && played.is_played()
-        {
-            if is_following || played.pauses_run() {
-                self.ui.selected = played.role_play.server;
-            }
-        } else if is_following
-            && !self.is_writing_to_selected()
-            && let Some(leader) = self.simulation.view().leader()
-        {
-            self.ui.selected = leader;
-        }
-    }
-
-    /// Whether a write is being typed for the selected leader. The write must go to that server, even if another leader
-    /// is elected meanwhile.
-    fn is_writing_to_selected(&self) -> bool {
-        let selected = self.simulation.view().node(self.ui.selected);
-        self.ui.prompt.as_ref().is_some_and(|prompt| prompt.kind() == PromptKind::Client)
-            && selected.is_some_and(|node| node.role() == Some(Role::Leader))
-    }
-
     /// The text of the current frame, drawn without colours so that every sign is a character.
     pub(crate) fn screen_as_plain_text(&self) -> String {
         let is_ascii = false;
         let theme = Theme::new(Palette::Never, is_ascii);
         let mut view = self.view();
         view.theme = &theme;
-        let area = self.layout.area;
+        let area = self.frame.layout().area;
         let mut frame = Buffer::empty(area);
         draw(&view, &view.arrange((area.width, area.height)), &mut frame);
         let is_styled = false;
@@ -153,10 +123,11 @@ impl App {
 }
 
 /// Renders an app's frame for a screen of this size, in cells.
-pub fn frame(app: &mut App, (width, height): (u16, u16)) -> Buffer {
-    let layout = app.lay_out_frame(width, height);
+pub fn frame(app: &mut App, size: (u16, u16)) -> Buffer {
+    app.prepare_frame(size);
+    let layout = app.frame.layout();
     let mut buffer = Buffer::empty(layout.area);
-    draw(&app.view(), &layout, &mut buffer);
+    draw(&app.view(), layout, &mut buffer);
     buffer
 }
 

@@ -2,16 +2,16 @@
 
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
-use crate::tui::features::help;
 use crate::tui::features::lesson::keys::page_key;
 use crate::tui::features::lesson::{self, questions};
 use crate::tui::features::milestones::keys::clicker_key;
-use crate::tui::state::{App, Pane, WarnedKey};
-use crate::tui::toolkit::input::{self, Key, KeyCode, script};
-use crate::tui::toolkit::pace::HELD_MAX;
+use crate::tui::features::navigation::guessed_keys;
+use crate::tui::features::{causes, help, selection};
+use crate::tui::state::{App, KeyPress, Pane};
+use crate::tui::toolkit::input::{self, Input, Key, KeyCode, script};
 use crate::tui::view_model::keymap::conditions::ONLY_OWN;
 use crate::tui::view_model::keymap::{self, BindingId, KeyGroup, KeyKind, ResolvedKey};
-use crate::tui::view_model::{Flow, KeyPress, KeyRefusal, KeyResult};
+use crate::tui::view_model::{Flow, KeyRefusal, KeyResult};
 
 const ESC: Key = Key::plain(KeyCode::Esc);
 
@@ -72,20 +72,23 @@ impl App {
             .or_else(|| clicker_key(self, key))
             .unwrap_or_else(|| help::normalize_key(self, key));
         let step_key = self.step_key(key);
-        self.stepping_arrow = step_key.and(Some(key));
+        self.recent_input.set_stepping_arrow(step_key.and(Some(key)));
         let key = step_key.unwrap_or(key);
 
         // 3. A layer may refuse a key that was probably pressed out of habit.
-        let press = self.record_press(key);
+        let press = self.recent_input.record_key(key, self.now);
+        if press.is_held {
+            lesson::note_held_key(self);
+        }
         self.offer(|layer, app| (layer.check_key)(app, press).map(|()| Flow::Passed))?;
 
         // 4. The keymap decides, and the layers get a key that it does not know.
         match self.meaning_of(key) {
             KeyMeaning::Run(resolved) => self.press_bound(resolved, press)?,
-            KeyMeaning::ProposeMessage { row } => self.propose_message(row, key),
+            KeyMeaning::ProposeMessage { row } => selection::propose_message(self, row, key),
             KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason)?,
             KeyMeaning::Refuse(reason) => {
-                return Err(KeyRefusal::of_binding(reason, self.ui.selected));
+                return Err(KeyRefusal::of_binding(reason, self.ui.selection.server()));
             }
             KeyMeaning::Unbound => {
                 self.offer(|layer, app| (layer.unbound_key)(app, key))?;
@@ -101,16 +104,18 @@ impl App {
             return None;
         }
         let (ui, view) = (&self.ui, self.view());
-        if ui.top_pane().is_some() || ui.prompt.is_some() {
+        if ui.top_pane().is_some() || ui.prompt.is_open() {
             return None;
         }
-        let steps = match ui.focused_pane() {
-            Pane::Logs if ui.on_entry || ui.zoom => false,
+        let steps = match ui.selection.focused_pane() {
+            Pane::Logs if ui.selection.is_on_entry() || ui.display.is_zoomed() => false,
             // Right must not stop stepping just because a step has added the first entry.
-            Pane::Logs if self.stepping_arrow.is_some() => true,
-            Pane::Logs if is_forward => view.pane_extent(Pane::Logs, &self.layout).count == 0,
+            Pane::Logs if self.recent_input.has_stepped_by_arrow() => true,
+            Pane::Logs if is_forward => {
+                view.pane_extent(Pane::Logs, self.frame.layout()).count == 0
+            }
             // A user who runs past the start of a log does not mean to go back in time.
-            Pane::Logs => self.last_key() != Some(key),
+            Pane::Logs => self.recent_input.last_key() != Some(key),
             pane => matches!(pane, Pane::Network | Pane::Store),
         };
         let binding = if is_forward { BindingId::Step } else { BindingId::StepBack };
@@ -128,7 +133,7 @@ impl App {
             if view.playing_as.is_some() {
                 return KeyMeaning::Refuse(ONLY_OWN);
             }
-            if let Some(row) = self.best_message_row() {
+            if let Some(row) = selection::best_message_row(self) {
                 return KeyMeaning::ProposeMessage { row };
             }
         }
@@ -138,19 +143,17 @@ impl App {
     /// Runs an available key, unless it would skip or answer a question that has only just appeared.
     fn press_bound(&mut self, (binding, handler): ResolvedKey, press: KeyPress) -> KeyResult {
         questions::check_not_too_soon(self, binding.kind, press.is_held)?;
-        self.ui.clear_status();
-        self.ui.has_answered = false;
-        // A "press again" warning applies only to the very next key.
-        if self.ui.text.warned_of == Some(WarnedKey::PastTask) && binding.kind != KeyKind::GoesOn {
-            self.ui.text.warned_of = None;
+        self.ui.status.clear();
+        lesson::note_key(self, binding.kind);
+        if !binding.is(BindingId::Return) {
+            self.ui.what_if.forget_warning();
         }
-        self.ui.log_panes.has_warned_of_leaving_mark &= binding.id == Some(BindingId::Return);
-        let selected_before = self.ui.selected;
-        let focused_before = self.ui.focused_pane();
+        let selected_before = self.ui.selection.server();
+        let focused_before = self.ui.selection.focused_pane();
         self.run_binding((binding, handler));
         self.report_hidden_effect(selected_before, focused_before);
         if binding.group == KeyGroup::Moving {
-            self.suggest_intended_key(press, selected_before);
+            guessed_keys::suggest_intended_key(self, press, selected_before);
         }
         Ok(())
     }
@@ -163,7 +166,7 @@ impl App {
             KeyKind::KeepsWalk | KeyKind::OnlyFinishesWay | KeyKind::ChangesNothing
         );
         if !keeps_walk {
-            self.end_walk();
+            causes::end_walk(self);
         }
         let is_consumed = lesson::skip_animation_for_key(self, binding.kind);
         if is_consumed {
@@ -173,7 +176,7 @@ impl App {
         handler(self);
         if self.run_state() != state_before {
             // A user who acts or moves in time wants to see what happens there.
-            self.ui.follow_newest();
+            self.ui.causes.follow_newest();
         }
     }
 
@@ -185,7 +188,10 @@ impl App {
             // Outside a text field, no Alt key is bound. So treat this as Esc and another key, pressed so quickly that
             // the terminal sent them together.
             self.press(ESC);
-            self.press(Key { alt: false, ..key });
+            let second = Key { alt: false, ..key };
+            self.finish_input();
+            self.prepare_for(&Input::Key(second));
+            self.press(second);
         } else if let KeyCode::Char(capital @ 'A'..='Z') = key.code
             && let Some((binding, _)) =
                 keymap::topmost_binding(Key::char(capital.to_ascii_lowercase()), &self.view())
@@ -204,47 +210,41 @@ impl App {
 
     fn stop_or_refuse(&mut self, reason: &str) -> KeyResult {
         let had_work = self.cancel_work();
-        if had_work { Ok(()) } else { Err(KeyRefusal::of_binding(reason, self.ui.selected)) }
-    }
-
-    /// Makes this the last key, and compares it with the one before.
-    fn record_press(&mut self, key: Key) -> KeyPress {
-        let Some((previous_key, previous_at)) = self.last_key.replace((key, self.now)) else {
-            return KeyPress { key, previous_key: None, previous_at: 0, is_held: false };
-        };
-        let is_held = previous_key == key && self.now < previous_at.saturating_add(HELD_MAX);
-        // At the end of a lesson, a held key restarts the wait, so that it never opens the next lesson.
-        if is_held && let Some(ended_at) = &mut self.ui.text.ended {
-            *ended_at = self.now;
+        if had_work {
+            Ok(())
+        } else {
+            Err(KeyRefusal::of_binding(reason, self.ui.selection.server()))
         }
-        KeyPress { key, previous_key: Some(previous_key), previous_at, is_held }
-    }
-
-    pub(super) fn last_key(&self) -> Option<Key> {
-        self.last_key.map(|(key, _)| key)
     }
 
     fn run_state(&self) -> RunState {
         RunState {
             moment: self.simulation.history().here(),
             has_requested_work: self.simulation.has_requested_work(),
-            is_running: self.ui.is_running,
+            is_running: self.ui.clock.is_running(),
         }
     }
 
     /// Reports an effect that the screen does not show: a server was selected on the start screen, or the focus moved while
     /// a text or an overlay is open.
     fn report_hidden_effect(&mut self, selected_before: NodeId, focused_before: Pane) {
-        if self.ui.selected != selected_before && self.view().is_start() {
-            self.ui.say_as_fallback(format!("{} is selected", self.ui.selected));
+        if self.ui.selection.server() != selected_before && self.view().is_start() {
+            self.ui.status.say_as_fallback(format!("{} is selected", self.ui.selection.server()));
             return;
         }
         // The layout is still that of the frame before the key.
-        let has_just_opened_stores = self.ui.stores && self.layout.place(Pane::Store).is_none();
-        let is_hard_to_see =
-            self.layout.reading_area.is_some() || self.layout.place(focused_before).is_none();
-        if self.ui.focused_pane() != focused_before && is_hard_to_see && !has_just_opened_stores {
-            self.ui.say_as_fallback(format!("the focus is on {}", self.ui.focused_pane().name()));
+        let has_just_opened_stores =
+            self.ui.display.shows_stores() && self.frame.layout().place(Pane::Store).is_none();
+        let is_hard_to_see = self.frame.layout().reading_area.is_some()
+            || self.frame.layout().place(focused_before).is_none();
+        if self.ui.selection.focused_pane() != focused_before
+            && is_hard_to_see
+            && !has_just_opened_stores
+        {
+            self.ui.status.say_as_fallback(format!(
+                "the focus is on {}",
+                self.ui.selection.focused_pane().name()
+            ));
         }
     }
 }

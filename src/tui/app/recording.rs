@@ -26,9 +26,9 @@ const TEXT_FRAME_TENTHS: u32 = 45;
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
     let tenths =
         if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
-    let medium = std::mem::replace(&mut app.ui.medium, Medium::Picture);
+    let medium = app.ui.display.set_medium(Medium::Picture);
     let frame = frame(app, size);
-    app.ui.medium = medium;
+    app.ui.display.set_medium(medium);
     Picture { frame: if app.view().shows_only_logs() { cropped(&frame) } else { frame }, tenths }
 }
 
@@ -136,12 +136,12 @@ pub(crate) fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     points.push(CapturePoint::Moment(here));
     // Show the run itself, without what is open or being typed now.
     app.ui.close_overlay();
-    app.ui.alarm = None;
-    app.ui.prompt = None;
-    app.ui.clear_status();
-    app.ui.medium = Medium::Picture;
+    app.ui.alarm.close();
+    app.ui.prompt.close();
+    app.ui.status.clear();
+    app.ui.display.set_medium(Medium::Picture);
     app.ui.follow();
-    app.ui.start_clock();
+    app.ui.clock.start();
     let stride = points.len().div_ceil(FRAMES_MAX);
     let last_number = points.len() - 1;
     let mut pictures: Vec<Picture> = Vec::new();

@@ -16,66 +16,65 @@ const HEIGHT_MAX: u16 = 200;
 const COLUMNS_PER_LINE: u16 = 3;
 const HOW_TO_TURN: &str = "Turn the slides with the arrow keys, a click or a swipe.";
 
-impl App {
-    /// Returns the slides of the open play or saved run as HTML. If none is open, or `ends_here` is set, the slides show
-    /// the run up to this moment. The error is a sentence for the user.
-    pub(crate) fn slides(&self, size: (u16, u16), ends_here: bool) -> Result<String, String> {
-        let show = if ends_here {
-            SlideShow::of_run(self.simulation.clone())
-        } else {
-            SlideShow::of_play(&self.simulation)
-        };
-        show.and_then(|show| self.draw_slides(&show, size)).map_err(|error| error.to_string())
-    }
+/// Returns the slides of the open play or saved run as HTML. If none is open, or `ends_here` is set, the slides show
+/// the run up to this moment. The error is a sentence for the user.
+pub(crate) fn html(window: &App, size: (u16, u16), ends_here: bool) -> Result<String, String> {
+    let show = if ends_here {
+        SlideShow::of_run(window.simulation.clone())
+    } else {
+        SlideShow::of_play(&window.simulation)
+    };
+    show.and_then(|show| draw_slides(window, &show, size)).map_err(|error| error.to_string())
+}
 
-    fn draw_slides(&self, show: &SlideShow, size: (u16, u16)) -> Result<String, SlidesError> {
-        let theme = self.ui.preferences.theme;
-        let mut app = Self::new(show.start.clone());
-        app.ui.preferences.theme = theme;
-        app.ui.presents = true;
-        app.ui.clear_status();
-        app.pending_logs = None;
-        let mut title_app = app.clone();
+fn draw_slides(window: &App, show: &SlideShow, size: (u16, u16)) -> Result<String, SlidesError> {
+    let theme = window.preferences.theme;
+    let mut app = App::new(show.start.clone());
+    app.preferences.theme = theme;
+    app.ui.display.set_presenting(true);
+    app.ui.status.clear();
+    app.ui.what_if.cancel_analysis();
+    let mut title_app = app.clone();
 
-        let mut deck = Deck::new(DefaultColors::of(theme.palette));
-        let mut drawn_text = String::new();
-        show.for_each_slide(|simulation, kind, counter| {
-            if kind == SlideKind::Ending {
-                app.ui.show_stores(true);
-            }
-            let too_long = SlidesError::TextTooLong(counter.0.clone());
-            swap(&mut app.simulation, simulation);
-            let slide = app.draw_slide(SlidePage { counter: Some(counter), kind }, size);
-            swap(&mut app.simulation, simulation);
-            let slide = slide.ok_or(too_long)?;
-            drawn_text.extend(slide.frame.content.iter().map(Cell::symbol));
-            deck.push(slide);
-            Ok(())
-        })?;
-
-        // The title comes last, because it explains the signs on the other slides.
-        let mut paragraphs = Vec::from_iter(show.omission.clone());
-        paragraphs.extend([HOW_TO_TURN.to_owned(), presenter::legend::of(&drawn_text, &theme)]);
-        let page = SlidePage { counter: None, kind: SlideKind::Title(paragraphs) };
-        let title = title_app.draw_slide(page, size).ok_or(SlidesError::TextTooLong("0".into()))?;
-        Ok(deck.into_html(title, &visible(&presenter::slide::title(&show.start))))
-    }
-
-    /// A slide cannot scroll, so it gets more cells until its text fits. The browser scales it down again.
-    fn draw_slide(
-        &mut self,
-        page: SlidePage,
-        (mut width, mut height): (u16, u16),
-    ) -> Option<Slide> {
-        self.ui.medium = Medium::Slide(page);
-        loop {
-            let layout = self.lay_out_frame(width, height);
-            let slide = presenter::slide::draw(&self.view(), &layout);
-            if slide.is_some() || height >= HEIGHT_MAX {
-                return slide;
-            }
-            width = width.saturating_add(COLUMNS_PER_LINE);
-            height += 1;
+    let mut deck = Deck::new(DefaultColors::of(theme.palette));
+    let mut drawn_text = String::new();
+    show.for_each_slide(|simulation, kind, counter| {
+        if kind == SlideKind::Ending {
+            app.ui.show_stores(true);
         }
+        let too_long = SlidesError::TextTooLong(counter.0.clone());
+        swap(&mut app.simulation, simulation);
+        let slide = draw_slide(&mut app, SlidePage { counter: Some(counter), kind }, size);
+        swap(&mut app.simulation, simulation);
+        let slide = slide.ok_or(too_long)?;
+        drawn_text.extend(slide.frame.content.iter().map(Cell::symbol));
+        deck.push(slide);
+        Ok(())
+    })?;
+
+    // The title comes last, because it explains the signs on the other slides.
+    let mut paragraphs = Vec::from_iter(show.omission.clone());
+    paragraphs.extend([HOW_TO_TURN.to_owned(), presenter::legend::of(&drawn_text, &theme)]);
+    let page = SlidePage { counter: None, kind: SlideKind::Title(paragraphs) };
+    let title =
+        draw_slide(&mut title_app, page, size).ok_or(SlidesError::TextTooLong("0".into()))?;
+    Ok(deck.into_html(title, &visible(&presenter::slide::title(&show.start))))
+}
+
+/// A slide cannot scroll, so it gets more cells until its text fits. The browser scales it down again.
+fn draw_slide(
+    app: &mut App,
+    page: SlidePage,
+    (mut width, mut height): (u16, u16),
+) -> Option<Slide> {
+    app.ui.display.set_medium(Medium::Slide(page));
+    loop {
+        let layout = app.lay_out_frame(width, height);
+        let slide = presenter::slide::draw(&app.view(), &layout);
+        if slide.is_some() || height >= HEIGHT_MAX {
+            return slide;
+        }
+        width = width.saturating_add(COLUMNS_PER_LINE);
+        height += 1;
     }
 }

@@ -6,12 +6,15 @@
 use crate::session::moments::MemoryFull;
 use crate::session::{OpenError, Simulation, StatementOutcome};
 use crate::sim::follow::News;
+use crate::sim::history::TravelError;
 use crate::sim::play::print::statement_text;
-use crate::sim::search::SearchStatus;
-use crate::tui::features::prompt::plan;
+use crate::tui::features::actions::no_leader;
+use crate::tui::features::stepping::message_report;
 use crate::tui::features::what_if::answers;
-use crate::tui::features::{alarm, lesson, role_play};
+use crate::tui::features::{alarm, chaos, find, lesson, reload, role_play, selection};
+use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::App;
+use crate::tui::view_model::{KeyRefusal, KeyResult};
 
 /// How many actions of server processes are replayed before the event loop checks the time again.
 const REPLAY_BATCH: usize = 200;
@@ -21,51 +24,57 @@ const SKIP_SLICES_MAX: usize = 100;
 
 const STEPS_PER_SLICE: usize = 1000;
 
+/// The most steps that a statement runs before its result is reported.
+const STATEMENT_STEPS_MAX: usize = 100;
+
 impl App {
     /// Whether there is work to do now. Work that follows an alarm or a `note` waits until that is read.
     pub fn has_work(&self) -> bool {
         self.simulation.is_opening()
-            || self.pending_logs.is_some()
+            || self.ui.what_if.is_analysing()
             || (self.simulation.is_busy()
                 && !self.ui.has_unread_alarm_or_note()
-                && !self.ui.is_paused_for_role_play())
+                && !self.ui.role_play.pauses_run())
     }
 
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
     pub fn work(&mut self, steps: usize) {
+        if self.simulation.has_requested_work()
+            || self.simulation.is_opening()
+            || self.ui.what_if.is_analysing()
+        {
+            self.mark_unsettled();
+        }
         if self.simulation.is_opening() {
             self.continue_opening(steps);
             return;
         }
-        if self.pending_logs.is_some() {
+        if self.ui.what_if.is_analysing() {
             answers::continue_analysis(self);
             return;
         }
         if self.has_work() {
             let start = self.simulation.history().here();
             let outcome = self.work_until_question(steps);
-            self.track_selected_message();
-            self.report_chaos_since(start);
+            selection::follow_message(self);
+            chaos::report_since(self, start);
             if let Some(outcome) = outcome {
                 self.report(outcome);
             }
         }
         if let Some(full) = self.simulation.stop_if_full() {
-            self.ui.pause_clock();
+            self.ui.clock.pause();
             self.warn_memory_full(full);
         }
         self.raise_postponed_alarm();
-        self.discard_unused_message_report();
-        self.report_search_result();
+        message_report::discard_if_unused(self);
+        find::report_if_arrived(self);
     }
 
     /// Runs at most `steps` steps, letting chaos act before each tick. Stops before a step in which the played server
     /// has a choice.
     fn work_until_question(&mut self, steps: usize) -> Option<StatementOutcome> {
-        if self.ui.played.is_none()
-            && self.ui.be_read_up_to.is_none()
-            && self.simulation.chaos.is_none()
-        {
+        if !self.ui.role_play.may_ask() && self.simulation.chaos.is_none() {
             return self.simulation.work(steps);
         }
         for _ in 0..steps {
@@ -73,7 +82,7 @@ impl App {
             if !self.has_work() {
                 return None;
             }
-            self.run_chaos_before_tick();
+            chaos::run_before_tick(self);
             let has_question = role_play::open_question_if_any(self);
             if has_question {
                 return None;
@@ -93,6 +102,16 @@ impl App {
                 self.work(STEPS_PER_SLICE);
             }
         }
+    }
+
+    /// Runs a statement that has just been queued, if it is short, so that the caller can report its result.
+    pub(crate) fn work_briefly(&mut self) {
+        self.work(STATEMENT_STEPS_MAX);
+    }
+
+    /// Refuses while a command is running.
+    pub(crate) fn check_idle(&self) -> KeyResult {
+        if self.simulation.has_requested_work() { Err(KeyRefusal::StillRunning) } else { Ok(()) }
     }
 
     /// Runs the next step, even while the role play holds up the work.
@@ -116,13 +135,13 @@ impl App {
         }
         let search_progress =
             self.simulation.current_search().map(|search| search.result().to_string());
-        self.found = None;
+        find::forget_result(self);
         if !self.simulation.has_requested_work() {
             return false;
         }
         let has_stopped = self.simulation.stop();
         if has_stopped {
-            self.ui.say(search_progress.unwrap_or_else(|| "stopped".to_owned()));
+            self.ui.status.say(search_progress.unwrap_or_else(|| "stopped".to_owned()));
         }
         has_stopped
     }
@@ -132,25 +151,21 @@ impl App {
         let Some(result) = self.simulation.continue_opening(steps) else { return };
         match result {
             Ok(()) => {
-                // The saved focus has only whole minutes, so a reloaded lecture keeps its exact start time.
-                let lecture = self.ui.lecture;
-                self.ui.restore_focus(&self.simulation.saved_focus, self.now);
-                self.ui.lecture = lecture.or(self.ui.lecture);
-                alarm::warn_of_violation(&self.simulation, &mut self.ui);
+                self.restore_focus(&self.simulation.saved_focus.clone());
+                alarm::warn_of_violation(self);
             }
             Err(OpenError::Full(full)) => self.warn_memory_full(full),
-            Err(OpenError::Failed { place, why }) if plan::file_to_reload(self).is_ok() => {
-                self.ui.warn(format!("line {}: {why}", place.line));
+            Err(OpenError::Failed { place, why }) if reload::file(self).is_ok() => {
+                self.ui.status.warn(format!("line {}: {why}", place.line));
             }
-            Err(error) => self.ui.warn(error.to_string()),
+            Err(error) => self.ui.status.warn(error.to_string()),
         }
     }
 
     /// Queues new activity of server processes. Returns whether there was anything new.
     pub fn queue_server_activity(&mut self, activity: News) -> bool {
         // The run that follows the server processes may have been set aside to open a play.
-        let earlier =
-            self.earlier_runs.iter_mut().chain(&mut self.left_runs).map(|run| &mut run.simulation);
+        let earlier = self.runs.iter_mut().map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
             let follows_servers = simulation.server_backlog().is_some();
             if follows_servers {
@@ -163,7 +178,7 @@ impl App {
     /// Whether the backlog from server processes has reached its memory limit.
     #[cfg(not(target_family = "wasm"))]
     pub(crate) fn is_backlog_full(&self) -> bool {
-        let earlier = self.earlier_runs.iter().chain(&self.left_runs).map(|run| &run.simulation);
+        let earlier = self.runs.iter().map(|run| &run.simulation);
         earlier.chain([&self.simulation]).any(Simulation::is_backlog_full)
     }
 
@@ -172,7 +187,7 @@ impl App {
         let was_live = self.simulation.is_live();
         self.simulation.set_replay_paused(answers::are_about_moment(self));
         if self.simulation.is_live() {
-            self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
+            self.ui.status.schedule_expiry(self.now, self.simulation.view().leader());
         }
         let moment_before = self.simulation.history().here();
         let notice_before = self.simulation.dropped_steps_notice();
@@ -183,33 +198,23 @@ impl App {
         if notice != notice_before
             && let Some(notice) = notice
         {
-            self.ui.say(notice);
+            self.ui.status.say(notice);
         }
         if let Some(full) = self.simulation.stop_if_full() {
             self.simulation.leave_servers();
-            self.ui.warn(format!("{full}; open the folder again to follow its servers"));
+            self.ui.status.warn(format!("{full}; open the folder again to follow its servers"));
         }
         self.simulation.history().here() != moment_before || self.simulation.is_live() != was_live
     }
 
     /// Reports that the run has stopped at its memory limit, and what to do about it.
     fn warn_memory_full(&mut self, full: MemoryFull) {
-        let advice = if self.ui.preferences.in_browser {
+        let advice = if self.preferences.in_browser {
             "R starts over"
         } else {
             "`--memory` raises the limit"
         };
-        self.ui.warn(format!("{full}; {advice}"));
-    }
-
-    /// Shows a search's result, once the run has replayed the path that was found and the user has closed any alarm.
-    pub(crate) fn report_search_result(&mut self) {
-        if !self.simulation.is_busy()
-            && self.ui.alarm.is_none()
-            && let Some(search_result) = self.found.take()
-        {
-            self.ui.say(search_result);
-        }
+        self.ui.status.warn(format!("{full}; {advice}"));
     }
 
     /// Reports the outcome of a statement.
@@ -217,49 +222,65 @@ impl App {
         match outcome {
             StatementOutcome::Done => {
                 // The action that the report describes may still be in the queue.
-                if !self.simulation.has_requested_work() {
-                    self.show_message_report();
+                let is_due =
+                    self.ui.stepping.has_message_report() && !self.simulation.has_requested_work();
+                // In an election, the advice on the next move matters more. The Why pane shows the effect anyway.
+                if is_due && advice(&self.view()).is_none() {
+                    message_report::show(self);
                 }
-                self.say_no_leader();
+                no_leader::say_no_leader(self);
             }
             StatementOutcome::Idle(reasons) => {
                 let reasons: Vec<_> = reasons.iter().map(ToString::to_string).collect();
-                self.ui.say(format!("no effect: {}", reasons.join(", ")));
+                self.ui.status.say(format!("no effect: {}", reasons.join(", ")));
             }
             StatementOutcome::Broken(violations) => alarm::raise(self, violations),
             StatementOutcome::PlayEnded => lesson::report_end_of_play(self),
-            StatementOutcome::Reached => {
-                // Reopen the task, even if it was closed, to show that it is done.
-                self.ui.pause_clock();
-                self.ui.text.is_closed = false;
-                lesson::record_progress(self);
-            }
-            StatementOutcome::Note(_) => {
-                lesson::pause_for_text(self);
-                self.ui.text.holds_up = self.simulation.is_busy();
-            }
+            StatementOutcome::Reached => lesson::report_goal_reached(self),
+            StatementOutcome::Note(_) => lesson::pause_for_note(self),
             StatementOutcome::Be(server) => role_play::play_as_server(self, server),
-            StatementOutcome::SearchEnded(result) => {
-                self.ui.pause_clock();
-                if result.status == SearchStatus::Found {
-                    self.found = Some(result.to_string());
-                } else {
-                    self.ui.say(result.to_string());
-                }
-            }
+            StatementOutcome::SearchEnded(result) => find::note_result(self, &result),
             StatementOutcome::Holds(statement)
-                if self.ui.is_running || self.simulation.is_live() =>
+                if self.ui.clock.is_running() || self.simulation.is_live() =>
             {
                 let tick = self.simulation.view().now();
-                self.ui.say(format!("held at tick {tick}: {}", statement_text(&statement)));
+                self.ui.status.say(format!("held at tick {tick}: {}", statement_text(&statement)));
             }
             StatementOutcome::Holds(statement) => {
-                self.ui.say(format!("holds: {}", statement_text(&statement)));
+                self.ui.status.say(format!("holds: {}", statement_text(&statement)));
             }
             StatementOutcome::Failed { statement, failure } => {
-                self.ui.pause_clock();
-                self.ui.warn(format!("{}: {failure}", statement_text(&statement)));
+                self.ui.clock.pause();
+                self.ui.status.warn(format!("{}: {failure}", statement_text(&statement)));
             }
+        }
+    }
+
+    /// Advances the running clock, unless other work is pending.
+    pub fn pass_ticks(&mut self, count: u64) {
+        // Otherwise the next key would follow the leader that these ticks elect, which no frame has named.
+        let needs_layout = true;
+        self.make_up_for_frame(needs_layout);
+        self.ui.status.schedule_expiry(self.now, self.simulation.view().leader());
+        if count == 0 {
+            return;
+        }
+        let was_at_end = self.simulation.saved_run().is_some_and(|run| run.is_at_end());
+        let result = self.simulation.queue_auto_ticks(count);
+        // Playback of a saved run stops where it was saved.
+        if !was_at_end && self.simulation.saved_run().is_some_and(|run| run.is_at_end()) {
+            self.ui.clock.pause();
+        }
+        self.report_travel(result);
+    }
+
+    /// Shows the error of a move in time, or else any violations that the move has come across.
+    pub(crate) fn report_travel(&mut self, result: Result<(), TravelError>) {
+        if let Err(error) = result {
+            self.ui.clock.pause();
+            self.ui.status.warn(error.to_string());
+        } else if let Some(outcome) = self.simulation.take_new_violations() {
+            self.report(outcome);
         }
     }
 }

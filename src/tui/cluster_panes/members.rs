@@ -80,7 +80,7 @@ fn copies_line(view: &View<'_>, name: &str, copies: Tally, all_voters: NodeSet) 
     line.push_span(Span::styled(format!("{copies}, needs {} ", copies.needed()), theme.text()));
     // The most voters whose badges fit: with the meter, and without it.
     let (with_meter_max, badges_max) =
-        if view.ui.last_frame.size_class() <= SizeClass::Small { (2, 4) } else { (6, 8) };
+        if view.frame.size_class() <= SizeClass::Small { (2, 4) } else { (6, 8) };
     let has_badges = all_voters.len() <= badges_max;
     for id in all_voters.iter().filter(|_| has_badges) {
         let mut badge = id.to_string();

@@ -26,15 +26,29 @@
 //! reaches it, put its variant before `Now`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just
 //! before `Text`.
 
-pub(crate) mod alarm;
-pub(crate) mod branches;
+pub(crate) mod actions;
+pub mod alarm;
+pub mod branches;
+pub mod causes;
+pub mod chaos;
+pub(crate) mod clock;
 pub(crate) mod delivery;
+pub(crate) mod display;
+pub(crate) mod find;
 pub mod help;
-pub(crate) mod lesson;
-pub(crate) mod lesson_list;
+pub mod lesson;
+pub mod lesson_list;
 pub(crate) mod menu;
 pub(crate) mod milestones;
-pub(crate) mod prompt;
+pub mod navigation;
+pub mod presenter;
+pub mod prompt;
+pub(crate) mod reload;
 pub mod role_play;
 pub(crate) mod rules;
+pub mod saving;
+pub(crate) mod search;
+pub(crate) mod selection;
+pub(crate) mod stepping;
+pub(crate) mod time_travel;
 pub(crate) mod what_if;

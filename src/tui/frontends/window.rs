@@ -9,10 +9,10 @@
 use super::pasted_keys::PastedKeys;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
-use crate::tui::app::handlers::export::ExportError;
-use crate::tui::app::replacing::Loss;
 use crate::tui::cluster_panes::network::regions::Regions;
 use crate::tui::features::role_play;
+use crate::tui::features::saving::replacing::Loss;
+use crate::tui::features::saving::{self, ExportError, copying};
 use crate::tui::features::what_if::editor;
 use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
@@ -21,7 +21,6 @@ use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::pace::{
     ANSWER_TIME, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN, FrameLimiter,
-    HELD_MAX,
 };
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -109,8 +108,9 @@ enum Redraw {
 }
 
 impl<D: Device> Window<D> {
-    pub fn new(app: App, device: D) -> Self {
+    pub fn new(mut app: App, device: D) -> Self {
         let now = device.now();
+        app.resize(size_of_screen(&device));
         Self {
             app,
             device,
@@ -134,7 +134,7 @@ impl<D: Device> Window<D> {
 
     /// Shows a warning from the device.
     pub fn warn(&mut self, message: String) {
-        self.app.ui.warn(message);
+        self.app.ui.status.warn(message);
         self.mark_changed();
     }
 
@@ -189,14 +189,14 @@ impl<D: Device> Window<D> {
         while let [input, rest @ ..] = inputs {
             // Only the log editor accepts several lines. Elsewhere, keys that follow Enter are ordinary
             // type-ahead.
-            if let Some(editor) = &self.app.ui.log_panes.editor
+            if let Some(editor) = self.app.ui.what_if.editor()
                 && let Some((editor, paste)) = self.pasted_keys.take(&mut inputs, start, editor)
             {
                 editor::show(&mut self.app, editor);
                 self.handle_input(&paste);
                 continue;
             }
-            if !self.app.ui.log_panes.is_editing() {
+            if !self.app.ui.what_if.is_editing() {
                 self.pasted_keys = PastedKeys::default();
             }
             inputs = rest;
@@ -206,7 +206,7 @@ impl<D: Device> Window<D> {
             }
         }
         self.work_until(start + ANSWER_TIME);
-        if self.app.ui.is_running && !self.app.has_work() {
+        if self.app.ui.clock.is_running() && !self.app.has_work() {
             self.tick_clock.observe(start, &self.app);
         }
         false
@@ -219,8 +219,8 @@ impl<D: Device> Window<D> {
             self.tick_clock.resume(now);
             self.mark_changed();
         }
-        let lecture_minute = self.app.minute_at(now).map(|(minute, _)| minute);
-        if lecture_minute != self.app.ui.minute {
+        let lecture_minute = self.app.ui.presenter.minute_at(now).map(|(minute, _)| minute);
+        if lecture_minute != self.app.frame.minute() {
             self.mark_changed();
         }
         self.run_due_ticks();
@@ -234,23 +234,28 @@ impl<D: Device> Window<D> {
             self.redraw = Redraw::AfterInput { since: self.device.now() };
         }
         // Do not delay typing while the log editor's verdict is computed.
-        if !self.app.ui.log_panes.is_editing() {
+        if !self.app.ui.what_if.is_editing() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
-        // No frame is drawn between the keys of a burst, and this key may leave the lesson.
+        if *input == Input::Resize {
+            self.app.resize(size_of_screen(&self.device));
+        }
+        // No frame is drawn between the keys of a burst, and this key may leave the run or the lesson.
+        self.app.prepare_for(input);
+        self.app.simulation.saved_focus = self.app.focus_words();
         self.save_lesson_progress();
         let now = self.device.now();
         if *input == Input::Resumed {
             self.tick_clock.resume(now);
         }
-        let was_running = self.app.ui.is_running;
+        let was_running = self.app.ui.clock.is_running();
         let had_requested_work = self.app.simulation.has_requested_work();
         self.app.now = now;
         let request = self.update_app(input, now);
         if !had_requested_work {
             self.work_requested_at = now;
         }
-        if self.app.ui.is_running && !was_running {
+        if self.app.ui.clock.is_running() && !was_running {
             self.tick_clock.start(now);
         }
         self.handle_request(&request);
@@ -264,9 +269,7 @@ impl<D: Device> Window<D> {
         let steps_before = self.app.simulation.history().here().steps;
         let last_shown = newest_message(self.app.simulation.view());
         let was_animating = self.animation.is_some();
-        let is_held = self.app.last_key.is_some_and(|(key, at)| {
-            *input == Input::Key(self.app.stepping_arrow.unwrap_or(key)) && now < at + HELD_MAX
-        });
+        let is_held = matches!(input, Input::Key(key) if self.app.recent_input.is_held(*key, now));
         let request = self.app.update(input);
         let simulation = &self.app.simulation;
         if was_animating && simulation.narrator().is_playing_to_text() {
@@ -308,14 +311,18 @@ impl<D: Device> Window<D> {
         };
         let next_work = if self.app.has_work() {
             Some(self.animation.as_ref().map_or(0, |pacer| pacer.wait(now)))
-        } else if self.app.ui.is_running {
-            self.tick_clock.until_next(now, self.app.ui.preferences.speed())
+        } else if self.app.ui.clock.is_running() {
+            self.tick_clock.until_next(now, self.app.preferences.speed())
         } else {
             None
         };
         // A lecture shows the current minute.
-        let next_minute =
-            self.app.minute_at(now).map(|(_, next_minute_at)| next_minute_at.saturating_sub(now));
+        let next_minute = self
+            .app
+            .ui
+            .presenter
+            .minute_at(now)
+            .map(|(_, next_minute_at)| next_minute_at.saturating_sub(now));
         let role_play_wait =
             role_play::continues_at(&self.app).map(|until| until.saturating_sub(now));
         [next_frame, next_work, next_minute, role_play_wait].into_iter().flatten().min()
@@ -326,7 +333,7 @@ impl<D: Device> Window<D> {
             LoopRequest::Redraw => self.device.forget(),
             LoopRequest::Suspend => match self.device.suspend() {
                 Ok(()) => self.tick_clock.resume(self.device.now()),
-                Err(reason) => self.app.ui.say(reason),
+                Err(reason) => self.app.ui.status.say(reason),
             },
             LoopRequest::Mouse(on) => self.device.set_mouse(*on),
             LoopRequest::Copy(line) => {
@@ -334,9 +341,12 @@ impl<D: Device> Window<D> {
                 // attached remotely.
                 let result = self.device.copy(line);
                 if self.device.copy_surely(line) {
-                    self.app.ui.say(format!("copied{}: {line}", self.app.copy_caveat()));
+                    self.app
+                        .ui
+                        .status
+                        .say(format!("copied{}: {line}", copying::copy_caveat(&self.app)));
                 } else {
-                    self.app.copied(line, result);
+                    copying::copied(&mut self.app, line, result);
                 }
             }
             LoopRequest::Save { name, text, over } => self.save(name, text, *over),
@@ -353,26 +363,26 @@ impl<D: Device> Window<D> {
         let old = if is_confirmed { None } else { self.device.existing_file(name) };
         let loss = old.map(|old| Loss::of_replacing(&old, text, &self.app.simulation));
         if loss == Some(Loss::Answer) {
-            self.app.ask_to_overwrite(name, "has a better answer");
+            saving::ask_to_overwrite(&mut self.app, name, "has a better answer");
             return;
         }
         let result = self.device.write(name, text, is_confirmed || loss == Some(Loss::Nothing));
-        match self.app.ui.hand_in.as_ref().and_then(|hand_in| hand_in.name_after(name)) {
+        match self.app.ui.saving.name_after(name) {
             Some(next) if result == Err(ExportError::Exists) => self.save(&next, text, false),
-            _ => self.app.saved(name, result),
+            _ => saving::saved(&mut self.app, name, result),
         }
     }
 
     /// Turns elapsed time into ticks while the clock runs. Ticks that cannot be run in time are dropped, not queued.
     fn run_due_ticks(&mut self) {
-        if !self.app.ui.is_running {
+        if !self.app.ui.clock.is_running() {
             return;
         }
         let start = self.device.now();
         if self.device.stood_still() {
             return;
         }
-        let due = self.tick_clock.take_due(start, self.app.ui.preferences.speed());
+        let due = self.tick_clock.take_due(start, self.app.preferences.speed());
         if due == 0 || self.app.simulation.is_busy() {
             return;
         }
@@ -413,9 +423,9 @@ impl<D: Device> Window<D> {
     /// Advances the animation towards a play's next text by one step, if one is due. Returns whether anything changed.
     fn animate_to_text(&mut self, now: u64) -> bool {
         let app = &mut self.app;
-        let pacer = self
-            .animation
-            .get_or_insert_with(|| ScenePacer::start(now, &app.simulation, app.ui.presents));
+        let pacer = self.animation.get_or_insert_with(|| {
+            ScenePacer::start(now, &app.simulation, app.ui.display.presents())
+        });
         if pacer.wait(now) > 0 {
             return false;
         }
@@ -437,18 +447,20 @@ impl<D: Device> Window<D> {
         // Discard a previous frame of another size. `Input::Resize` may not have arrived yet.
         let mut moving_frame = previous.filter(|frame| frame.area == area);
         if moving_frame.is_none() {
-            self.app.lay_out_frame(area.width, area.height);
+            self.app.prepare_frame((area.width, area.height));
         }
-        let layout = &self.app.layout;
+        let layout = self.app.frame.layout();
         let mut view = self.app.view();
-        if view.ui.is_running {
-            view.clock = self.tick_clock.reading(self.app.now, &view.ui.preferences);
-        } else if view.ui.preferences.has_motion() {
+        if view.ui.clock.is_running() {
+            view.clock = self.tick_clock.reading(self.app.now, &view.preferences);
+        } else if view.preferences.has_motion() {
             view.glide = self.glide.as_ref().map(|glide| (glide, self.app.now));
         }
         let reseating = self.seating.update(self.app.now, Regions::of(&view).order);
-        let preferences = &view.ui.preferences;
-        if preferences.has_motion() && (!view.ui.is_running || is_readable(preferences.speed())) {
+        let preferences = &view.preferences;
+        if preferences.has_motion()
+            && (!view.ui.clock.is_running() || is_readable(preferences.speed()))
+        {
             view.reseating = reseating;
         }
         let has_motion = draw::has_motion(&view, layout);
@@ -477,7 +489,7 @@ impl<D: Device> Window<D> {
         if let Some(frame) = self.paint(previous) {
             self.redraw = Redraw::Motion(frame);
         }
-        self.app.simulation.saved_focus = self.app.ui.focus_words();
+        self.app.simulation.saved_focus = self.app.focus_words();
         self.device.show(&mut self.app)?;
         self.save_lesson_progress();
         let end = self.device.now();
@@ -490,8 +502,13 @@ impl<D: Device> Window<D> {
     }
 
     pub(super) fn save_lesson_progress(&mut self) {
-        if let Some((lesson, progress)) = self.app.unsaved_progress.take() {
+        if let Some((lesson, progress)) = self.app.outbox.take_progress() {
             self.device.note(lesson, progress);
         }
     }
+}
+
+fn size_of_screen(device: &impl Device) -> (u16, u16) {
+    let area = device.area();
+    (area.width, area.height)
 }

@@ -10,6 +10,7 @@ pub(crate) mod moment;
 pub(crate) mod path;
 pub(crate) mod quotes;
 pub(crate) mod setting;
+pub mod why;
 
 /// Splits off the first word. Both parts are trimmed.
 pub(crate) fn first_word(text: &str) -> (&str, &str) {

@@ -28,14 +28,14 @@ impl View<'_> {
         };
         let has_text = overlay_space == UNMEASURED_TEXT;
         // An overlay must be visible, so it suspends the zoom.
-        let is_zoomed = self.ui.zoom && self.ui.pane_in_use().is_fixed();
+        let is_zoomed = self.ui.display.is_zoomed() && self.ui.pane_in_use().is_fixed();
         let mut needs = layout::LayoutNeeds {
             servers: self.server_rows(),
             reading: overlay_space,
-            zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
-            stores: self.ui.stores,
+            zoom: if is_zoomed { Some(self.ui.selection.focused_pane()) } else { None },
+            stores: self.ui.display.shows_stores(),
             diagram: self.diagram(),
-            has_request: self.ui.log_space.has_requests
+            has_request: self.frame.log_space().has_requests
                 || !logs::clients::visible_requests(self).is_empty(),
             reading_kind: self.reading_kind(),
             band: self.band(),
@@ -50,7 +50,7 @@ impl View<'_> {
         }
         let has_situation = overlay_space == ReadingSpace::Nothing && now::is_wanted(self);
         // The Now pane keeps its size while a selected message hides the last step's report.
-        let keeps_size = has_situation && self.ui.rpcs.last_step(None).is_some();
+        let keeps_size = has_situation && self.ui.stepping.last_step(None).is_some();
         let shows_rpc = self.stepped_rpc().is_some() || keeps_size;
         if needs.band == Band::Wanted && (shows_rpc || self.needs_list_beside_ring(&layout)) {
             needs.band = Band::Yielding;
@@ -60,7 +60,7 @@ impl View<'_> {
             self.place_rpc(&mut layout, &needs);
         } else if has_situation && !is_zoomed {
             // The list takes the area of an RPC's report, so that the Why pane stays still when a message is dropped.
-            if self.ui.receiver.is_none() && self.needs_list_beside_ring(&layout) {
+            if self.ui.delivery.receiver().is_none() && self.needs_list_beside_ring(&layout) {
                 layout.make_room_for_rpc();
             }
             if layout.place(Pane::Now).is_none() {
@@ -94,8 +94,8 @@ impl View<'_> {
     /// Makes room for an RPC's report. A text keeps all its lines, and a diagram stays if the user asked for it.
     fn place_rpc(&self, layout: &mut Layout, needs: &layout::LayoutNeeds) {
         let mut with_rpc = layout.clone();
-        let is_diagram_optional =
-            self.ui.diagram == DiagramChoice::Automatic && layout.class == SizeClass::Wide;
+        let is_diagram_optional = self.ui.display.diagram() == DiagramChoice::Automatic
+            && layout.class == SizeClass::Wide;
         if is_diagram_optional && layout.is_tight_for_rpc() {
             let size = (layout.area.width, layout.area.height);
             with_rpc = Layout::of(size, &layout::LayoutNeeds { diagram: None, ..*needs });
@@ -114,7 +114,7 @@ impl View<'_> {
 
     fn place_logs_above_answers(&self, layout: &mut Layout) {
         let Some(body) = layout.reading_area else { return };
-        let area = if self.ui.presents { body.union(layout.header) } else { body };
+        let area = if self.ui.display.presents() { body.union(layout.header) } else { body };
         // The heading and the indexes come above the logs.
         let height = |lines_per_log: u16| 2 + cells(self.cluster.node_count()) * lines_per_log;
         let heights = (2..=layout.class.lines_per_server_max()).map(height);

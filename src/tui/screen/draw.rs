@@ -14,14 +14,14 @@ use ratatui::buffer::Buffer;
 /// Draws a frame into a blank buffer. Anything outside the layout's area stays blank.
 pub fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     draw_parts(view, layout, buffer);
-    view.ui.preferences.adapt_colors(buffer.area, buffer);
+    view.preferences.adapt_colors(buffer.area, buffer);
 }
 
 /// Updates a frame between two ticks. Only the Network pane is animated, so the rest is kept. This avoids reading the
 /// whole feed thirty times a second.
 pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
     // The presenter view has its own layout, and completions or a long status may cover the Network pane.
-    let has_long_status = status_line::extra_height(view.ui, layout.footer.width) > 0;
+    let has_long_status = status_line::extra_height(view, layout.footer.width) > 0;
     if view.shows_presenter(layout) || view.is_typing() || has_long_status {
         frame.reset();
         draw(view, layout, frame);
@@ -30,7 +30,7 @@ pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buf
     let area = layout.inner(Pane::Network);
     wipe(area, frame);
     (network::PANE.draw)(view, area, frame);
-    view.ui.preferences.adapt_colors(area, frame);
+    view.preferences.adapt_colors(area, frame);
 }
 
 /// Whether a frame shows anything that moves between ticks.
@@ -47,8 +47,8 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         header::draw_too_small(view, layout.area, buffer);
         return;
     }
-    if let Some(editor) = &view.ui.log_panes.editor {
-        if !view.ui.presents {
+    if let Some(editor) = view.ui.what_if.editor() {
+        if !view.ui.display.presents() {
             header::draw(view, layout.header, buffer);
         }
         draw_editor(view, editor, layout, buffer);
@@ -61,7 +61,7 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         header::draw(view, layout.header, buffer);
         panes::draw(view, layout, buffer);
     }
-    match &view.ui.prompt {
+    match view.ui.prompt.get() {
         Some(open_prompt) => draw_prompt(view, open_prompt, layout, buffer),
         None => footer::draw(view, layout, buffer),
     }

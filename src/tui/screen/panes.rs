@@ -108,7 +108,7 @@ fn draw_edges(view: &View<'_>, layout: &Layout, list: Option<Rect>, buffer: &mut
         .chain(list)
         .collect();
     // Completions cover the Now and Why panes, with the heading between them.
-    if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
+    if view.ui.prompt.get().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         areas.retain(|area| !area.intersects(layout.completions));
         areas.push(layout.completions);
         wipe(layout.completions, buffer);
@@ -138,11 +138,11 @@ fn placeholder(view: &View<'_>, pane: Pane) -> Option<&'static str> {
 /// Whether the heading of a fixed pane is drawn as focused.
 fn shows_focus(ui: &Ui, pane: Pane) -> bool {
     // The selected server has its own marker, so the heading shows the focus only while the cursor is on an entry.
-    if pane == Pane::Logs && !ui.on_entry {
+    if pane == Pane::Logs && !ui.selection.is_on_entry() {
         return false;
     }
     let receives_keys = matches!(ui.top_pane(), None | Some(Pane::Text)) && !ui.is_on_text();
-    ui.focused_pane() == pane && receives_keys
+    ui.selection.focused_pane() == pane && receives_keys
 }
 
 fn draw_reading_column(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
@@ -167,12 +167,16 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
     if is_covered || view.is_typing() || view.ui.is_on_text() {
         return None;
     }
-    if let Some(list) = view.list_beside_ring(layout).filter(|_| view.ui.receiver.is_none()) {
+    if let Some(list) =
+        view.list_beside_ring(layout).filter(|_| view.ui.delivery.receiver().is_none())
+    {
         let left_edge = Rect { width: 1, ..below_heading(list) };
         return view.theme.selection_markers(frame, left_edge).next();
     }
     let (pane, area) = match view.ui.top_pane() {
-        None | Some(Pane::Text) => (view.ui.focused_pane(), layout.inner(view.ui.focused_pane())),
+        None | Some(Pane::Text) => {
+            (view.ui.selection.focused_pane(), layout.inner(view.ui.selection.focused_pane()))
+        }
         Some(pane) => (pane, below_heading(layout.reading_area?)),
     };
     let markers = || view.theme.selection_markers(frame, area);
@@ -185,8 +189,8 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
 
 /// Whether the status line or a prompt's completions hide the panes at a cell.
 pub(crate) fn is_covered(view: &View<'_>, layout: &Layout, position: Position) -> bool {
-    let has_completions = view.ui.prompt.as_ref().is_some_and(|it| !it.candidates().is_empty());
-    position.y + status_line::extra_height(view.ui, layout.footer.width) >= layout.footer.y
+    let has_completions = view.ui.prompt.get().is_some_and(|it| !it.candidates().is_empty());
+    position.y + status_line::extra_height(view, layout.footer.width) >= layout.footer.y
         || (has_completions && layout.completions.contains(position))
 }
 
@@ -240,7 +244,9 @@ pub(crate) fn hit(
     position: Position,
 ) -> Option<(Pane, Option<Target>)> {
     // The presenter view has a different layout, and ignores clicks.
-    if (view.shows_presenter(layout) && !view.ui.zoom) || is_covered(view, layout, position) {
+    if (view.shows_presenter(layout) && !view.ui.display.is_zoomed())
+        || is_covered(view, layout, position)
+    {
         return None;
     }
     if let Some(list) = view.list_beside_ring(layout).filter(|list| list.contains(position)) {

@@ -8,7 +8,7 @@ use crate::tui::view_model::sheet::Sheet;
 /// The text for screen readers: the status line, followed by the prompt, the text or the selected row. If there is none of
 /// these, the RPC of the last step, the milestone or the newest event, unless the clock is running.
 pub fn screen_reader_text(view: &View<'_>) -> String {
-    let status = view.ui.status.as_ref().map(|status| status.text.clone());
+    let status = view.ui.status.line().map(|status| status.text.clone());
     let topmost_text = view.open_layers().find_map(|layer| (layer.spoken_text)(view));
     let texts: Vec<_> = status.into_iter().chain(topmost_text).collect();
     texts.join("\n")
@@ -23,10 +23,10 @@ pub(crate) fn text_of_panes(view: &View<'_>) -> Option<String> {
         let rows: Vec<_> = report.rows.iter().map(ToString::to_string).collect();
         return Some(rows.join("\n"));
     }
-    if view.ui.is_running {
+    if view.ui.clock.is_running() {
         return None;
     }
-    if let Some(milestone) = view.current_milestone().filter(|_| view.ui.follows_newest) {
+    if let Some(milestone) = view.current_milestone().filter(|_| view.ui.causes.follows_newest()) {
         let rows = view.caption_with_remarks(&milestone);
         let sheet = Sheet { rows, ..Sheet::titled(format!("tick {}", view.cluster.now())) };
         return Some(sheet.into_screen_reader_text(Scroll::default()));

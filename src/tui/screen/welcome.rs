@@ -16,7 +16,7 @@ pub(crate) fn welcome(view: &View<'_>) -> Sheet {
     let mut rows = vec![SheetRow::Bright(format!("There is no leader yet. {explanation}"))];
     rows.extend(prediction.map(SheetRow::Bold));
     // While the clock runs, the timers are the thing to watch.
-    if !view.ui.is_running {
+    if !view.ui.clock.is_running() {
         let election_keys: &[_] = if has_timers {
             &[
                 (BindingId::RunOrPause, "watch the election"),
@@ -42,7 +42,7 @@ pub(crate) fn welcome(view: &View<'_>) -> Sheet {
 
 fn explain_timers(view: &View<'_>) -> String {
     // The Network pane omits the timer bars if there are too many servers for the window.
-    let servers_with_bars_max = match view.ui.last_frame.size_class() {
+    let servers_with_bars_max = match view.frame.size_class() {
         SizeClass::TooSmall | SizeClass::Tiny => 0,
         SizeClass::Small => 5,
         _ => 9,

@@ -12,6 +12,8 @@ use strum::EnumCount;
 pub(crate) struct Cursors {
     /// Each pane's scroll state, in the order of [`Pane`]. The Logs pane scrolls horizontally.
     scrolls: [Scroll; Pane::COUNT],
+    /// How far the reading column is scrolled while no overlay is open, as in the welcome text.
+    default_sheet: Scroll,
     message_anchor: Option<MessageAnchor>,
 }
 
@@ -50,6 +52,14 @@ impl Cursors {
 
     pub(super) fn scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
         &mut self.scrolls[pane as usize]
+    }
+
+    pub(crate) fn default_sheet(&self) -> Scroll {
+        self.default_sheet
+    }
+
+    pub(crate) fn default_sheet_mut(&mut self) -> &mut Scroll {
+        &mut self.default_sheet
     }
 
     /// Keeps the Network pane's cursor on its message when the list is reordered. If the message is no longer in flight,

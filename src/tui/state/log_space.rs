@@ -1,12 +1,11 @@
 //! Measures in advance how much space a play's servers, logs and store will need, so that the panes do not move during
 //! the play.
 
-use super::Ui;
 use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::node::Event;
 use crate::session::course::lecture::chapters;
-use crate::session::{Observer, OpenPlay, run_play};
+use crate::session::{Observer, run_play};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::play::Play;
@@ -70,18 +69,5 @@ impl Observer for LogSpace {
                 _ => {}
             }
         }
-    }
-}
-
-impl Ui {
-    /// Reserves space for the logs of the open play.
-    pub(crate) fn reserve_log_space(&mut self, open: Option<&OpenPlay>) {
-        if open.map(|open| &open.name) != self.log_space_of.as_ref() {
-            self.log_space = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
-            self.log_space_of = open.map(|open| open.name.clone());
-        }
-        // Outside the presenter view, a lecture is shown like any other play.
-        self.log_space.is_lecture =
-            self.presents && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 }

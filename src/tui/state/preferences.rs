@@ -1,6 +1,6 @@
 //! User preferences and history, which carry over from one run to the next.
 
-use super::prompt::{PromptKind, TypedLines};
+use super::{PromptKind, TypedLines};
 use crate::session::course::progress::{CourseProgress, OldQuestion};
 use crate::tui::parsers::path;
 use crate::tui::toolkit::colors;

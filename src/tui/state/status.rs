@@ -1,11 +1,10 @@
-//! The status line. Only this file sets or removes it, and decides between two messages.
+//! The status line, and the choice between two messages for it.
 //!
 //! A message replaces the previous one. The exceptions are an addition to it, and a fallback message, which is shown
 //! only if there is no other.
 //!
 //! The next key removes the line. Without a key, it is removed when it may no longer be true, unless it is a warning.
 
-use super::Ui;
 use crate::raft::ids::NodeId;
 use crate::tui::toolkit::pen::columns;
 
@@ -57,20 +56,29 @@ impl StatusLine {
     }
 }
 
-impl Ui {
+#[derive(Clone, Debug, Default)]
+pub struct Status {
+    line: Option<StatusLine>,
+}
+
+impl Status {
+    pub fn line(&self) -> Option<&StatusLine> {
+        self.line.as_ref()
+    }
+
     /// Sets the status line.
     pub fn say(&mut self, text: impl Into<String>) {
-        self.status = Some(StatusLine::new(text.into(), None));
+        self.line = Some(StatusLine::new(text.into(), None));
     }
 
     /// Sets the status line to a warning.
     pub(crate) fn warn(&mut self, text: impl Into<String>) {
-        self.status = Some(StatusLine::warning(text.into(), None));
+        self.line = Some(StatusLine::warning(text.into(), None));
     }
 
     /// Shows a message of low priority, such as a hint. It never replaces another message. Returns whether it is shown.
     pub(crate) fn say_as_fallback(&mut self, text: impl Into<String>) -> bool {
-        let is_shown = self.status.is_none();
+        let is_shown = self.line.is_none();
         if is_shown {
             self.say(text);
         }
@@ -79,49 +87,43 @@ impl Ui {
 
     /// Adds a clause to the status line, for news that must not replace what the line says.
     pub(crate) fn say_in_addition(&mut self, clause: &str) {
-        let Some(line) = &mut self.status else { return self.say(clause) };
+        let Some(line) = &mut self.line else { return self.say(clause) };
         line.text.extend(["; ", clause]);
         line.expiry = None;
     }
 
-    /// Why the task refused the last action, for its page to show. A message in the status line takes precedence, so
-    /// that the refusal is not on the screen twice.
-    pub(crate) fn refusal_for_task_page(&self) -> Option<&str> {
-        if self.status.is_some() { None } else { self.text.refusal.as_deref() }
-    }
-
     pub(crate) fn say_about(&mut self, topic: StatusTopic, text: &str) {
-        self.status = Some(StatusLine::new(text.to_owned(), Some(topic)));
+        self.line = Some(StatusLine::new(text.to_owned(), Some(topic)));
     }
 
     pub(crate) fn warn_about(&mut self, topic: StatusTopic, text: String) {
-        self.status = Some(StatusLine::warning(text, Some(topic)));
+        self.line = Some(StatusLine::warning(text, Some(topic)));
     }
 
-    pub(crate) fn clear_status(&mut self) {
-        self.status = None;
+    pub fn clear(&mut self) {
+        self.line = None;
     }
 
     pub(crate) fn has_warning(&self) -> bool {
-        self.status.as_ref().is_some_and(|status| status.is_alarm)
+        self.line.as_ref().is_some_and(|status| status.is_alarm)
     }
 
-    pub(crate) fn status_topic(&self) -> Option<StatusTopic> {
-        self.status.as_ref()?.topic
+    pub(crate) fn topic(&self) -> Option<StatusTopic> {
+        self.line.as_ref()?.topic
     }
 
     /// Makes the status line expire. Call it when the run is about to advance without a key press.
-    pub(crate) fn schedule_status_expiry(&mut self, now: u64, leader: Option<NodeId>) {
-        let Some(status) = &mut self.status else { return };
+    pub(crate) fn schedule_expiry(&mut self, now: u64, leader: Option<NodeId>) {
+        let Some(status) = &mut self.line else { return };
         let reading_time = READING_TIME_PER_COLUMN * u64::from(columns(&status.text));
         let deadline = now + NOTICING_TIME + reading_time;
         status.expiry.get_or_insert(StatusExpiry { deadline, leader });
     }
 
-    pub(crate) fn clear_status_if_expired(&mut self, now: u64, leader: Option<NodeId>) {
-        let Some(expiry) = self.status.as_ref().and_then(|status| status.expiry) else { return };
+    pub(crate) fn clear_if_expired(&mut self, now: u64, leader: Option<NodeId>) {
+        let Some(expiry) = self.line.as_ref().and_then(|status| status.expiry) else { return };
         if (now >= expiry.deadline || leader != expiry.leader) && !self.has_warning() {
-            self.clear_status();
+            self.clear();
         }
     }
 }

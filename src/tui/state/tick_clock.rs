@@ -60,7 +60,7 @@ impl TickClock {
     pub(crate) fn observe(&mut self, now: u64, app: &App) {
         let cluster = app.simulation.view();
         // A replay of server processes is never slowed down.
-        if app.ui.preferences.speed() != SPEEDS[SPEED_DEFAULT] || cluster.is_replay() {
+        if app.preferences.speed() != SPEEDS[SPEED_DEFAULT] || cluster.is_replay() {
             self.slowed_for.clear();
             return;
         }
@@ -71,7 +71,7 @@ impl TickClock {
         let mut topics = Topics::of(cluster).advancing(cluster);
         topics.retain(|topic| self.slow_ticks.get(topic).is_none_or(|it| *it < SLOW_TICKS_MAX));
         // In role play, slowing down for a heartbeat would reveal that the played server must reject it.
-        if app.ui.played.is_some() {
+        if app.ui.role_play.played().is_some() {
             topics.retain(|topic| *topic == Topic::Election);
         }
         // Restart the tick, so that a message that the user sends late in it still travels for a whole tick.

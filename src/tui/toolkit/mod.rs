@@ -11,7 +11,7 @@ pub(crate) mod edges;
 pub(crate) mod glyphs;
 pub(crate) mod heading;
 pub mod input;
-pub(crate) mod line_editor;
+pub mod line_editor;
 pub(crate) mod logo;
 pub mod pace;
 pub mod pen;

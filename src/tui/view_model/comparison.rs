@@ -137,8 +137,8 @@ impl Comparison {
 /// Whether the presenter view shows something else while a repair's replies are in flight. Their checks would seem to
 /// belong to it.
 fn has_moved_on_from_repair(view: &View<'_>) -> bool {
-    if !view.ui.presents
-        || view.ui.is_running
+    if !view.ui.display.presents()
+        || view.ui.clock.is_running()
         || !view.repair_checks().is_some_and(LogChecks::has_result)
     {
         return false;

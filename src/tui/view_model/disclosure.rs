@@ -65,7 +65,7 @@ pub(crate) struct Disclosure {
 impl Disclosure {
     /// Must not call [`View::shows`], even indirectly, because that would recurse forever.
     fn of(view: &View<'_>) -> Self {
-        let View { simulation, ui, .. } = *view;
+        let View { simulation, ui, preferences, frame, .. } = *view;
         let narrator = simulation.narrator();
         let viewpoint = view.viewpoint();
         let sees_all = viewpoint.is_none();
@@ -77,13 +77,13 @@ impl Disclosure {
         // A saved run looks as it did live, even if it has notes.
         let has_texts = narrator.has_texts() && !narrator.is_saved_run();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
-        let is_lecture = ui.log_space.is_lecture;
+        let is_lecture = frame.log_space().is_lecture;
         Self {
             viewpoint,
             explanations,
             majority,
             requirements: !is_answer_pending,
-            advice: majority && simulation.attempt().is_none() && !ui.has_answered,
+            advice: majority && simulation.attempt().is_none() && !ui.lesson.has_answered(),
             split_vote: explanations && around_question.is_none_or(Prose::mentions_split_vote),
             first_timer: explanations && around_question.is_none(),
             conflict_marks: sees_all
@@ -91,18 +91,18 @@ impl Disclosure {
             // A check that was visible during the preceding note stays, because the question may refer to it.
             next_check: sees_all && (explanations || before_question.is_some()),
             repair_steps: !is_lecture,
-            brief_details: !ui.is_running,
-            log_verdict: majority && !ui.preferences.hides_log_answers,
+            brief_details: !ui.clock.is_running(),
+            log_verdict: majority && !preferences.hides_log_answers,
             // A request's outcome could be mistaken for the answer to the question.
             answered_requests: !matches!(simulation.page(), Some(Page::Question(_))),
             heartbeat_labels: !sees_all
                 || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
             has_own_pages: has_texts,
             repair_keys: !has_texts
-                && ui.medium.has_keys()
+                && ui.display.medium().has_keys()
                 && !simulation.saved_run().is_some_and(|run| run.is_on_path()),
-            selection: ui.medium.slide().is_none(),
-            zoom_hints: !is_lecture && (ui.medium.has_keys() || !ui.presents),
+            selection: ui.display.medium().slide().is_none(),
+            zoom_hints: !is_lecture && (ui.display.medium().has_keys() || !ui.display.presents()),
             // A lesson shows no diagram unless the user opens one.
             lanes: !narrator.is_lesson(),
             events_after: narrator.last_setup_event(),

@@ -5,7 +5,7 @@
 
 use super::{KeyRefusal, KeyResult, View};
 use crate::tui::state::layout::Layout;
-use crate::tui::state::{App, Mode, Ui};
+use crate::tui::state::{App, KeyPress, Mode, Ui};
 use crate::tui::toolkit::input::Key;
 use ratatui::layout::Position;
 
@@ -25,17 +25,6 @@ impl Flow {
 
 /// A refusal ends the handling of the input, and is shown to the user.
 pub(crate) type InputResult = Result<Flow, KeyRefusal>;
-
-/// A key press, with the one before it.
-#[derive(Clone, Copy)]
-pub(crate) struct KeyPress {
-    pub(crate) key: Key,
-    pub(crate) previous_key: Option<Key>,
-    /// When the previous key was pressed, on the window's clock. 0 if there was none.
-    pub(crate) previous_at: u64,
-    /// The same key came again so soon that it must be held down.
-    pub(crate) is_held: bool,
-}
 
 /// How something that is open responds to input. Start from [`LAYER_DEFAULTS`].
 pub(crate) struct Layer {

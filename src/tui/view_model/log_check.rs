@@ -266,7 +266,7 @@ impl LogChecks {
             check.prev_entry.is_match() && last_entry(check.follower) == last_entry(self.leader)
         };
         self.checks.iter().all(has_caught_up)
-            && !view.ui.is_running
+            && !view.ui.clock.is_running()
             && view.stepped_rpc().is_none()
             && view.listed_message().is_none()
             && Prose::topic(view).is_none()

@@ -12,7 +12,7 @@ pub(crate) const PRESENTER_BOTTOM_HEIGHT_MIN: u16 = 9;
 impl View<'_> {
     /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
     pub(crate) fn server_rows(&self) -> usize {
-        self.cluster.node_count().max(self.ui.log_space.server_count)
+        self.cluster.node_count().max(self.frame.log_space().server_count)
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.
@@ -34,13 +34,10 @@ impl View<'_> {
     pub(crate) fn shows_presenter(&self, layout: &Layout) -> bool {
         let ui = self.ui;
         let has_no_overlay_but_text = matches!(ui.top_pane(), None | Some(Pane::Text));
-        let has_other_zoom = ui.zoom && !ui.presents_zoomed;
+
         self.shows_only_logs()
-            || (ui.presents && ui.shown_answers().is_some())
-            || (ui.presents
-                && has_no_overlay_but_text
-                && !has_other_zoom
-                && self.presenter_fits(layout))
+            || (ui.display.presents() && ui.shown_answers().is_some())
+            || (ui.display.presents() && has_no_overlay_but_text && self.presenter_fits(layout))
     }
 
     /// Whether the screen is large enough for the presenter view.

@@ -29,20 +29,22 @@ pub(crate) fn senders(cluster: ClusterView<'_>, receiver: NodeId) -> NodeSet {
 impl View<'_> {
     /// There is no list while the clock runs, because it would change too fast to select from.
     fn has_message_list(&self) -> bool {
-        self.ui.receiver.is_some()
-            || (self.is_in_message_list() && !self.ui.is_running && self.message_count() > 0)
+        self.ui.delivery.receiver().is_some()
+            || (self.is_in_message_list()
+                && !self.ui.clock.is_running()
+                && self.message_count() > 0)
     }
 
     /// The rows that the list takes from a Network pane of this inner height. Zero if the ring needs them.
     pub(crate) fn list_height_below_ring(&self, pane_height: u16) -> u16 {
-        if !self.has_message_list() || self.ui.scene.shown.is_some() {
+        if !self.has_message_list() || self.frame.scene().is_some() {
             return 0;
         }
-        let (height, ring_height_min) = match self.ui.receiver {
+        let (height, ring_height_min) = match self.ui.delivery.receiver() {
             // A blank row comes above the senders.
             Some(receiver) => (cells(senders(self.cluster, receiver).len() + 1), RING_HEIGHT_MIN),
             // The zoomed pane has no column beside it.
-            None if self.ui.zoom => (pane_height / 2, 0),
+            None if self.ui.display.is_zoomed() => (pane_height / 2, 0),
             None => (pane_height / 2, RING_HEIGHT_AMPLE),
         };
         if height + ring_height_min <= pane_height { height } else { 0 }
@@ -60,11 +62,11 @@ impl View<'_> {
     /// The area that the list covers beside the Network pane, including its heading. It leaves the Why pane and the last
     /// step's report in view if it can, and never covers a text.
     pub(crate) fn list_beside_ring(&self, layout: &Layout) -> Option<Rect> {
-        if let Some(scene) = self.ui.scene.shown {
+        if let Some(scene) = self.frame.scene() {
             // The list is in the same corner in every scene. Below logs, it leaves more room for the text.
             let text = ElectionAreas::of(layout).text;
             let height = text.height / if scene == Scene::Election { 2 } else { 3 };
-            let has_list = self.has_message_list() && self.ui.prompt.is_none();
+            let has_list = self.has_message_list() && !self.ui.prompt.is_open();
             return has_list.then(|| split_top(text, text.height - height).1);
         }
         if !self.needs_list_beside_ring(layout) {
@@ -72,11 +74,11 @@ impl View<'_> {
         }
         let area_of = |pane| layout.place(pane).map(|placed| placed.area);
         let Some(why) = area_of(Pane::Why) else {
-            let store = area_of(Pane::Store).filter(|_| self.ui.stores);
+            let store = area_of(Pane::Store).filter(|_| self.ui.display.shows_stores());
             return store.or_else(|| area_of(self.diagram()?));
         };
         let Some(now) = area_of(Pane::Now) else { return Some(why) };
-        if self.ui.receiver.is_some() || now.height < RPC_HEIGHT_MIN {
+        if self.ui.delivery.receiver().is_some() || now.height < RPC_HEIGHT_MIN {
             return Some(now.union(why));
         }
         let Some(report) = self.stepped_rpc() else { return Some(now) };

@@ -15,10 +15,10 @@ impl<'a> View<'a> {
     /// The milestone at this very moment, if the user is going through the run by its milestones.
     pub(crate) fn current_milestone(&self) -> Option<Milestone<'a>> {
         let simulation = self.simulation;
-        let is_wanted = self.ui.rpcs.goes_by_milestones()
+        let is_wanted = self.ui.stepping.goes_by_milestones()
             || simulation.saved_run().is_some_and(|run| run.is_on_path());
         if !is_wanted
-            || self.ui.is_running
+            || self.ui.clock.is_running()
             || self.playing_as.is_some()
             || self.stepped_rpc().is_some()
         {

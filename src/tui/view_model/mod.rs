@@ -40,7 +40,7 @@ pub mod window_verbs;
 mod wording;
 
 pub(crate) use keymap::refusal::{KeyRefusal, KeyResult};
-pub(crate) use layer::{Flow, InputResult, KeyPress, LAYER_DEFAULTS, Layer};
+pub(crate) use layer::{Flow, InputResult, LAYER_DEFAULTS, Layer};
 pub(crate) use pane_row::PANE_DEFAULTS;
 pub use pane_row::PaneRow;
 pub(crate) use pane_row::{Target, newest_or};

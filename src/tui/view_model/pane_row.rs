@@ -5,7 +5,8 @@ use super::sheet::Sheet;
 use crate::raft::ids::{Index, NodeId, Tick};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::explain::why::EventHistory;
-use crate::tui::state::{Mode, Pane, Subject, Ui};
+use crate::tui::features::causes::state::Subject;
+use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use ratatui::buffer::Buffer;
@@ -65,8 +66,8 @@ pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
     go: |ui, motion, _, extent| ui.scroll(motion, extent),
     texts: None,
     details: |_| None,
-    why: |view| Subject::About(view.ui.selected),
-    event: |view| newest_or(view, &|event| event.node == Some(view.ui.selected)),
+    why: |view| Subject::About(view.ui.selection.server()),
+    event: |view| newest_or(view, &|event| event.node == Some(view.ui.selection.server())),
     stays_at_questions: false,
 };
 

@@ -12,7 +12,7 @@ impl<'a> View<'a> {
     ///
     /// Returns `None` in other scenes, if there is no leader, or if two logs may not be shown.
     pub(crate) fn repair_pair(&self) -> Option<[NodeView<'a>; 2]> {
-        if self.ui.scene.shown != Some(Scene::Repair) || self.shows().viewpoint.is_some() {
+        if self.frame.scene() != Some(Scene::Repair) || self.shows().viewpoint.is_some() {
             return None;
         }
         let leader = self.facts.leader?;
@@ -23,7 +23,8 @@ impl<'a> View<'a> {
             }
             return Some([requester, self.cluster.node(responder)?]);
         }
-        let preferred = [self.ui.scene.follower, self.server_in_repair()].into_iter().flatten();
+        let preferred =
+            [self.ui.presenter.follower(), self.server_in_repair()].into_iter().flatten();
         let mut followers =
             preferred.filter_map(|id| self.cluster.node(id)).chain(self.cluster.nodes());
         Some([leader, followers.find(|node| node.id() != leader.id())?])

@@ -126,11 +126,11 @@ impl<'a> View<'a> {
     /// Returns the subject of the frame. The user's last step or selection takes precedence over a page. Without a
     /// subject, the panes show all messages alike.
     pub(crate) fn subject(&self) -> Option<FrameSubject<'a>> {
-        if self.ui.is_running || self.shows().viewpoint.is_some() {
+        if self.ui.clock.is_running() || self.shows().viewpoint.is_some() {
             return None;
         }
         let step = self.stepped_rpc();
-        if let Some(past) = self.ui.rpcs.past_delivery.get()
+        if let Some(past) = self.frame.past_steps.past_delivery()
             && step.is_none_or(|step| step.delivered != past.delivered)
         {
             return Some(FrameSubject::Other);
@@ -144,19 +144,22 @@ impl<'a> View<'a> {
         if let Some(lost) = self.listed_loss() {
             return Some(self.subject_of_loss(lost));
         }
-        if let Some(flight) =
-            self.ui.rpcs.milestone_message.and_then(|it| self.cluster.message_in_flight(it))
+        if let Some(flight) = self
+            .frame
+            .past_steps
+            .milestone_message()
+            .and_then(|it| self.cluster.message_in_flight(it))
         {
             return Some(FrameSubject::Message(self.subject_in_flight(flight)));
         }
-        if let Some(report) = self.ui.rpcs.milestone_step.get() {
+        if let Some(report) = self.frame.past_steps.milestone_step() {
             return Some(FrameSubject::of_step(report));
         }
         Some(match self.page_subject()? {
             PageSubject::InFlight(number) => FrameSubject::Message(
                 self.subject_in_flight(self.cluster.message_in_flight(number)?),
             ),
-            PageSubject::Delivered => FrameSubject::of_step(self.ui.rpcs.page_delivery.get()?),
+            PageSubject::Delivered => FrameSubject::of_step(self.frame.past_steps.page_delivery()?),
             PageSubject::Other => FrameSubject::Other,
         })
     }
@@ -195,7 +198,7 @@ impl<'a> View<'a> {
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
         let selected = self.listed_number();
         let has_details = selected.is_some() && self.top_pane() == Some(Pane::Details);
-        self.ui.rpcs.last_step(selected).filter(|_| !has_details && self.shows().majority)
+        self.ui.stepping.last_step(selected).filter(|_| !has_details && self.shows().majority)
     }
 
     /// The message under the cursor of the Network pane's list, while keys go to that list. Unlike
@@ -225,7 +228,7 @@ impl<'a> View<'a> {
     }
 
     fn subject_in_flight(&self, flight: &'a InFlight) -> SubjectMessage<'a> {
-        let events = self.ui.rpcs.sending.get().map_or(&[][..], Vec::as_slice);
+        let events = self.frame.past_steps.sending();
         SubjectMessage { flight, has_arrived: false, events }
     }
 }
@@ -245,7 +248,7 @@ impl PageSubject {
             return Some(Self::InFlight(number));
         }
         let mut servers = pointers.iter().flat_map(|pointer| pointer.servers.iter());
-        let delivery = view.ui.rpcs.page_delivery.get().map(FrameSubject::of_step);
+        let delivery = view.frame.past_steps.page_delivery().map(FrameSubject::of_step);
         if let Some((from, to)) = delivery.and_then(FrameSubject::link)
             && !pointers.is_empty()
             && servers.all(|server| [from, to].contains(&server))

@@ -27,8 +27,9 @@ use crate::sim::play::pointing::Pointer;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
+use crate::tui::state::preferences::Preferences;
 use crate::tui::state::tick_clock::ClockReading;
-use crate::tui::state::{DiagramChoice, Mode, Pane, Ui};
+use crate::tui::state::{App, DiagramChoice, Frame, Mode, Pane, RunStack, Screen, Ui};
 use crate::tui::toolkit::theme::Theme;
 use std::cell::OnceCell;
 
@@ -36,6 +37,11 @@ use std::cell::OnceCell;
 pub struct View<'a> {
     pub simulation: &'a Simulation,
     pub(crate) ui: &'a Ui,
+    pub(crate) preferences: &'a Preferences,
+    /// What was computed for this frame. While that is being done, some of it is still that of the frame before.
+    pub(crate) frame: &'a Frame,
+    pub(crate) runs: &'a RunStack,
+    app: &'a App,
     pub(crate) theme: &'a Theme,
     /// The servers and the network at this moment.
     pub cluster: ClusterView<'a>,
@@ -74,20 +80,25 @@ pub struct View<'a> {
 impl<'a> View<'a> {
     /// The tables are arguments, because the modules that define them depend on `View`.
     pub(crate) fn new(
+        app: &'a App,
         simulation: &'a Simulation,
-        ui: &'a Ui,
         panes: &'static [PaneRow],
         keymap: &'static Keymap,
         layers: &'static [&'static Layer],
     ) -> Self {
+        let App { ui, preferences, frame, runs, .. } = app;
         let facts = simulation.facts();
         let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
-        let played = ui.played.as_ref().filter(|played| played.is_played());
-        let playing_as = played.map(|played| &played.role_play);
+        let played = ui.role_play.played().filter(|played| played.is_played());
+        let playing_as = played.map(|played| played.role_play());
         Self {
             simulation,
             ui,
-            theme: &ui.preferences.theme,
+            preferences,
+            frame,
+            runs,
+            app,
+            theme: &preferences.theme,
             cluster: facts.view,
             facts,
             hides_answers: playing_as.is_some() || is_question_ahead,
@@ -121,16 +132,17 @@ impl<'a> View<'a> {
     /// The diagram that is shown, Time or States.
     pub(crate) fn diagram(&self) -> Option<Pane> {
         let is_lesson = self.simulation.narrator().is_lesson();
-        self.ui.diagram.shown(self.ui.last_frame.size_class(), is_lesson)
+        self.ui.display.diagram().shown(self.frame.size_class(), is_lesson)
     }
 
     pub(crate) fn shows_diagram(&self) -> bool {
         self.diagram().is_some()
     }
 
-    /// Whether the window shows only the logs: `logs_only` is set, and no overlay is open except a play's text.
+    /// Whether the window shows only the logs: the user has asked for that, and no overlay is open except a play's text.
     pub(crate) fn shows_only_logs(&self) -> bool {
-        self.ui.logs_only && matches!(self.ui.top_pane(), None | Some(Pane::Text))
+        self.ui.display.screen() == Screen::PresenterLogs
+            && matches!(self.ui.top_pane(), None | Some(Pane::Text))
     }
 
     /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.
@@ -138,7 +150,7 @@ impl<'a> View<'a> {
     pub fn without_overlays(&self) -> View<'a> {
         View {
             ignores_overlays: true,
-            ..View::new(self.simulation, self.ui, self.panes, self.keymap, self.layers)
+            ..View::new(self.app, self.simulation, self.panes, self.keymap, self.layers)
         }
     }
 
@@ -150,7 +162,7 @@ impl<'a> View<'a> {
         View {
             cluster: facts.view,
             facts,
-            ..View::new(self.simulation, self.ui, self.panes, self.keymap, self.layers)
+            ..View::new(self.app, self.simulation, self.panes, self.keymap, self.layers)
         }
     }
 
@@ -165,8 +177,8 @@ impl<'a> View<'a> {
     }
 
     pub(crate) fn can_leave_edit(&self) -> bool {
-        let panes = &self.ui.log_panes;
-        (panes.has_original_run && self.has_earlier_run())
+        let panes = &self.ui.what_if;
+        (panes.has_original_run() && self.has_earlier_run())
             || panes.last_fault_edit(self.simulation.history()).is_some()
     }
 
@@ -183,7 +195,7 @@ impl<'a> View<'a> {
     /// Whether the next return goes to the mark, because no edit has been made since.
     pub(crate) fn returns_to_mark(&self) -> bool {
         self.has_return_mark()
-            && self.ui.log_panes.fault_edit_since_mark(self.simulation.history()).is_none()
+            && self.ui.what_if.fault_edit_since_mark(self.simulation.history()).is_none()
     }
 
     /// Whether a server may be shown.
@@ -236,12 +248,16 @@ impl<'a> View<'a> {
 
     /// The message in flight that keys act on.
     pub fn focused_message(&self) -> Option<&'a InFlight> {
-        if self.ui.focused_pane() == Pane::Network { self.selected_message() } else { None }
+        if self.ui.selection.focused_pane() == Pane::Network {
+            self.selected_message()
+        } else {
+            None
+        }
     }
 
     /// The log index under the cursor, if the cursor is on an entry.
     pub fn chosen_index(&self) -> Option<Index> {
-        if !self.ui.on_entry {
+        if !self.ui.selection.is_on_entry() {
             return None;
         }
         Some(Index(self.ui.pane_scroll(Pane::Logs).cursor as u64 + 1))
@@ -251,7 +267,7 @@ impl<'a> View<'a> {
     pub(crate) fn event_for_walk(&self) -> Option<ClusterEvent> {
         match self.walk_event() {
             Some(event) => Some(event.clone()),
-            None => (self.row(self.ui.focused_pane()).event)(self),
+            None => (self.row(self.ui.selection.focused_pane()).event)(self),
         }
     }
 
@@ -260,9 +276,9 @@ impl<'a> View<'a> {
         self.rows.get_or_init(|| {
             feed_rows_with_pinned(
                 self.simulation,
-                &self.ui.filter,
+                self.ui.causes.filter(),
                 self.walk_event(),
-                self.ui.text.reason,
+                self.ui.lesson.deciding_event(),
             )
         })
     }
@@ -271,13 +287,13 @@ impl<'a> View<'a> {
     /// takes half of a frame's time. This changes the rows' indexes, so the view must then be used only for drawing.
     pub(crate) fn keep_only_newest_rows(&self, height: u16) {
         let ui = self.ui;
-        let shows_only_end = ui.follows_newest
-            && ui.filter == FeedFilter::Off
-            && ui.walk.is_none()
+        let shows_only_end = ui.causes.follows_newest()
+            && *ui.causes.filter() == FeedFilter::Off
+            && ui.causes.walk_event().is_none()
             && ui.top_pane().is_none()
             && self.shows().events_after == EventId::default();
         if shows_only_end
-            && ui.text.reason.is_none()
+            && ui.lesson.deciding_event().is_none()
             && let Some(rows) = newest_rows(self.simulation, height.into())
         {
             self.rows.get_or_init(|| rows);
@@ -345,12 +361,13 @@ impl<'a> View<'a> {
         if let Some(event) = self.walk_event() {
             return Some(event);
         }
-        let has_moved_cursor = self.ui.focused_pane() == Pane::Why && !self.ui.follows_newest;
+        let has_moved_cursor =
+            self.ui.selection.focused_pane() == Pane::Why && !self.ui.causes.follows_newest();
         if has_moved_cursor { self.selected_event() } else { None }
     }
 
     fn walk_event(&self) -> Option<&'a ClusterEvent> {
-        self.ui.walk.as_ref().map(|walk| &walk.event)
+        self.ui.causes.walk_event()
     }
 
     /// The number of messages in flight, plus those that the last action lost.
@@ -376,7 +393,9 @@ impl<'a> View<'a> {
     /// Never: a cluster has at least one server.
     pub fn selected(&self) -> NodeView<'a> {
         let last = NodeId::at_slot(self.cluster.node_count().saturating_sub(1));
-        self.cluster.node(self.ui.selected.min(last)).expect("a cluster has at least one server")
+        self.cluster
+            .node(self.ui.selection.server().min(last))
+            .expect("a cluster has at least one server")
     }
 
     /// Whether keys act on this server.
@@ -415,7 +434,7 @@ impl<'a> View<'a> {
 
     /// Whether there is an earlier run to return to.
     pub(crate) fn has_earlier_run(&self) -> bool {
-        self.ui.earlier_runs > 0 || self.simulation.history().was_started_over()
+        self.runs.earlier_count() > 0 || self.simulation.history().was_started_over()
     }
 
     /// Whether nothing has happened yet, and no play or overlay is open.
@@ -432,8 +451,8 @@ impl<'a> View<'a> {
         let is_new_run =
             self.simulation.play().is_none() && self.cluster.last_event() == EventId::default();
         let is_column_free = self.ui.top_pane().is_none()
-            && self.ui.diagram == DiagramChoice::Automatic
-            && !self.ui.stores;
+            && self.ui.display.diagram() == DiagramChoice::Automatic
+            && !self.ui.display.shows_stores();
         let has_only_followers =
             self.cluster.setup().presets.iter().all(|preset| preset.role == Role::Follower);
         has_only_followers

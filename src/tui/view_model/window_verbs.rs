@@ -1,22 +1,15 @@
 //! Window commands: the verbs at the prompt that are not statements of the play language.
 //!
 //! They share a namespace with [`crate::sim::play::verbs::GROUPS`], and a test checks that no word is in both. They are
-//! executed in `app/handlers/plans.rs`.
+//! read in `features/prompt/verbs.rs`, and run in `app/commands.rs`.
 
 use super::play_titles;
-use crate::raft::ids::{Index, NODES_MAX, NodeId};
-use crate::raft::transport::MessageNumber;
+use crate::raft::ids::NODES_MAX;
 use crate::session::all_shipped;
-use crate::session::course::lookup;
-use crate::sim::cluster::event::{EVENTS, RequestId};
-use crate::sim::explain::why::WhyQuestion;
-use crate::sim::play::names::{is_number, node_word};
+use crate::sim::cluster::event::EVENTS;
 use crate::sim::play::parse_error::nearest;
-use crate::sim::play::typed_server;
 use crate::sim::play::verbs::{verb_named, verbs};
-use crate::tui::feed::filter::FeedFilter;
-use crate::tui::parsers::{first_word, path};
-use crate::tui::state::prompt::Candidate;
+use crate::tui::state::Candidate;
 
 /// The window verbs in alphabetical order, with their usual arguments and their descriptions.
 pub const WINDOW_VERBS: &[(&str, &str, &str)] = &[
@@ -87,93 +80,8 @@ const WHY_TOPICS: [(&str, &str); 6] = [
     ("what if", "one possible future after a statement"),
 ];
 
-/// A parsed window command.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum WindowCommand {
-    AskSelected,
-    /// All questions about a server.
-    AskNode(NodeId),
-    Ask(WhyQuestion),
-    /// Asks what happened to the most recent write with this text, such as `x=5`.
-    AskWrite(String),
-    /// Previews one possible future after this statement.
-    WhatIf(String),
-    Filter(FeedFilter),
-    Rules,
-    Safety,
-    /// Finds the shortest path to a state where this condition holds.
-    Find(String),
-    Help,
-    Lessons,
-    Open(String),
-    /// Starts a new cluster.
-    New,
-    /// Saves to this file, or asks for a name if it is empty.
-    Save(String),
-    /// Starts or stops the client load, like key `a`.
-    Load,
-}
-
-impl WindowCommand {
-    /// Whether this is a question, whose answer could give too much away.
-    pub(crate) fn asks(&self) -> bool {
-        matches!(
-            self,
-            Self::AskSelected
-                | Self::AskNode(_)
-                | Self::Ask(_)
-                | Self::AskWrite(_)
-                | Self::WhatIf(_)
-        )
-    }
-}
-
-/// Parses a line that starts with a window verb. `None` if it starts with another word.
-pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
-    parse(line, None)
-}
-
-/// Like [`read`], but also resolves the word "leader" to the given server.
-pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowCommand, String>> {
-    let (word, rest) = first_word(line);
-    let is_numbered = is_number(rest);
-    let word = &*word.to_ascii_lowercase();
-    match word {
-        "filter" => Some(Ok(WindowCommand::Filter(FeedFilter::read(rest)))),
-        "help" | "h" => Some(without_argument(word, rest, WindowCommand::Help)),
-        // `challenge = 5` is a write.
-        "lesson" | "lessons" | "challenge" | "challenges" if !rest.contains('=') => {
-            Some(match lookup::find(line) {
-                Some(found) => found.map(|play| WindowCommand::Open(play.name.to_owned())),
-                None => Ok(WindowCommand::Lessons),
-            })
-        }
-        "figure" if is_numbered => Some(Ok(WindowCommand::Open(format!("figure-{rest}")))),
-        "load" if rest.is_empty() => Some(Ok(WindowCommand::Load)),
-        "load" if rest.contains(['.', '/']) && !rest.contains(';') => {
-            Some(Ok(WindowCommand::Open(path::unquote(rest))))
-        }
-        "new" => Some(without_argument(word, rest, WindowCommand::New)),
-        "save" | "w" => {
-            Some(Ok(WindowCommand::Save(rest.strip_prefix("as ").unwrap_or(rest).to_owned())))
-        }
-        "open" | "edit" => Some(Ok(WindowCommand::Open(path::unquote(rest)))),
-        "e" if !rest.is_empty() && !is_numbered => {
-            Some(Ok(WindowCommand::Open(path::unquote(rest))))
-        }
-        "wq" => Some(Err(
-            "type `save NAME`, and then `quit`; `--last` also reopens this run".to_owned()
-        )),
-        "rules" => Some(without_argument(word, rest, WindowCommand::Rules)),
-        "safety" => Some(without_argument(word, rest, WindowCommand::Safety)),
-        "find" => Some(Ok(WindowCommand::Find(rest.trim().to_owned()))),
-        "why" => Some(parse_why(rest, leader)),
-        _ => None,
-    }
-}
-
-/// Returns the error for a line that does not start with a verb of the play language. Call it after [`read`] has
-/// returned `None`. The verb `cluster` is an error too, because a cluster is already running.
+/// Returns the error for a line that does not start with a verb of the play language. Call it only if the line has no
+/// window verb either. The verb `cluster` is an error too, because a cluster is already running.
 pub(crate) fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     let is_word_char =
         |character: char| character.is_alphanumeric() || character == '-' || character == '_';
@@ -207,81 +115,6 @@ pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
     let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);
     nearest(word, all_verbs)
 }
-
-/// Accepts a verb that takes no argument.
-fn without_argument(
-    word: &str,
-    rest: &str,
-    command: WindowCommand,
-) -> Result<WindowCommand, String> {
-    if rest.trim().is_empty() { Ok(command) } else { Err(format!("`{word}` takes no arguments")) }
-}
-
-fn parse_why(rest: &str, leader: Option<NodeId>) -> Result<WindowCommand, String> {
-    if let Some(statement) = rest.strip_prefix("what if") {
-        let statement = statement.trim();
-        return if statement.is_empty() {
-            Err("expected a statement, as in `why what if heal`".to_owned())
-        } else {
-            Ok(WindowCommand::WhatIf(statement.to_owned()))
-        };
-    }
-    if rest.contains('=') {
-        return Ok(WindowCommand::AskWrite(rest.to_owned()));
-    }
-    let rest = rest.to_ascii_lowercase();
-    let words: Vec<&str> = rest.split_whitespace().collect();
-    if let Ok(node) = parse_node(&rest, leader) {
-        return Ok(WindowCommand::AskNode(node));
-    }
-    let node = parse_node(first_word(&rest).1, leader);
-    let names_server = node.is_ok() || words.len() == 2;
-    match words[..] {
-        [] => Ok(WindowCommand::AskSelected),
-        [_, "nothing", ..] | ["nothing", ..] => Ok(WindowCommand::Ask(WhyQuestion::Nothing)),
-        ["leader", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::NotLeader(node?))),
-        ["refused", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Refused(node?))),
-        ["wait", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Waits(node?))),
-        ["commit", index] => {
-            let index = parse_number(index.trim_start_matches('#'));
-            let index = index.ok_or("expected an index, as in `why commit 4`")?;
-            Ok(WindowCommand::Ask(WhyQuestion::NotCommitted(Index(index), None)))
-        }
-        ["leader" | "refused" | "wait"] => Err("expected a server, such as s3".to_owned()),
-        ["commit"] => Err("expected an index, as in `why commit 4`".to_owned()),
-        [word] => parse_subject(word),
-        // A whole question, such as the title of an answer: `why is s4 not leader?`
-        _ => {
-            let first_node = words.iter().find_map(|word| node_word(word.trim_end_matches('?')));
-            first_node.map(WindowCommand::AskNode).ok_or_else(|| WHY_USAGE.to_owned())
-        }
-    }
-}
-
-/// Parses the name of a request or a message.
-fn parse_subject(word: &str) -> Result<WindowCommand, String> {
-    if let Some(request) = word.strip_prefix('r').and_then(parse_number) {
-        return Ok(WindowCommand::Ask(WhyQuestion::NotAnswered(RequestId(request))));
-    }
-    if let Some(message) = word.strip_prefix('m').and_then(parse_number) {
-        return Ok(WindowCommand::Ask(WhyQuestion::UnderWay(MessageNumber(message))));
-    }
-    Err(WHY_USAGE.to_owned())
-}
-
-fn parse_node(word: &str, leader: Option<NodeId>) -> Result<NodeId, String> {
-    match typed_server::parse(word).and_then(|server| typed_server::resolve(server, leader)) {
-        Some(node) if node.0 > 0 => Ok(node),
-        _ => Err(format!("{word} is not a server: servers are s1, s2, ...")),
-    }
-}
-
-fn parse_number(text: &str) -> Option<u64> {
-    text.parse().ok()
-}
-
-const WHY_USAGE: &str = "usage: why, why NODE, why leader NODE, why refused NODE, why wait NODE, why commit INDEX, \
-    why REQUEST (such as r2, or x=5), why MESSAGE (such as m7), why nothing, why what if STATEMENT";
 
 /// Completions for window verbs and their arguments.
 pub fn complete(line: &str, cursor: usize, node_count: usize) -> Vec<Candidate> {

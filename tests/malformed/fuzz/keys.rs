@@ -1,26 +1,55 @@
 //! Fuzz target for terminal input: chunking does not change the decoded keys, and any key can be looked up in any pane.
 
 use crate::malformed::fuzz::corpus;
-use crate::support::choices::Choices;
-use crate::support::choices::random;
-use granary::cluster::Setup;
-use granary::session::Simulation;
+use crate::support::choices::{Choices, random};
+use crate::support::window::TestWindow;
 use granary::tui::screen::panes::PANES;
-use granary::tui::state::App;
+use granary::tui::state::Pane;
 use granary::tui::toolkit::input::decode::Decoder;
 use granary::tui::toolkit::input::{Input, PASTE_MAX};
 use granary::tui::view_model::keymap::meaning;
+use std::collections::BTreeSet;
 
 const EXECUTIONS: usize = 30_000;
+
+fn window_for_each_overlay() -> Vec<TestWindow> {
+    let mut windows = Vec::from([
+        TestWindow::shipped("figure-8"),
+        TestWindow::shipped("rules/one-vote-per-term"),
+    ]);
+    windows[1].press_until("n", |it| it.app.ui.alarm.is_open());
+    for keys in [
+        "",
+        "Enter",
+        "L",
+        "S",
+        "!",
+        "B",
+        "?",
+        "A",
+        ": be s1 Enter : tick 50 Enter",
+        ": logs 1/1 Enter",
+    ] {
+        let mut window = TestWindow::of(3);
+        window.keys(keys);
+        windows.push(window);
+    }
+    let top_panes: BTreeSet<_> = windows.iter().filter_map(|it| it.app.ui.top_pane()).collect();
+    assert_eq!(
+        top_panes.len(),
+        PANES.iter().filter(|row| row.pane >= Pane::Text).count(),
+        "{top_panes:?}"
+    );
+    windows
+}
 
 #[test]
 fn any_bytes_decode_the_same_in_chunks_of_any_size() {
     let corpus = corpus("keys");
+    let windows = window_for_each_overlay();
     random!(300, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
-        let mut app = App::new(Simulation::new(Setup::default()));
-        app.ui.opened.pane = Some(PANES[choices.below(PANES.len())].pane);
-        let moment = app.view();
+        let moment = windows[choices.below(windows.len())].app.view();
         let piece = choices.below(7) + 1;
         let mut bytes = Vec::new();
         for _ in 0..choices.below(4) {

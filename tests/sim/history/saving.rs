@@ -20,7 +20,7 @@ use granary::session::{
     At, BUDGET, Failure, NoObserver, Run, ShippedPlay, Simulation, StatementOutcome, Verdict,
     run_play, shipped_play,
 };
-use granary::tui::app::handlers::export::ExportError;
+use granary::tui::features::saving::ExportError;
 use granary::tui::frontends::terminal::files;
 
 /// The state that must survive: tick, trace hash, servers and messages in flight.

@@ -50,7 +50,7 @@ impl Instructions {
 }
 
 fn frame_in(window: &mut TestWindow, palette: Palette) -> Buffer {
-    window.app.ui.preferences.theme = Theme::new(palette, false);
+    window.app.preferences.theme = Theme::new(palette, false);
     window.frame()
 }
 

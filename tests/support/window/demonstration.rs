@@ -75,7 +75,11 @@ impl<F: FnMut(&mut TestWindow)> Demonstration<'_, F> {
     }
 
     fn tick(&mut self) {
-        assert!(self.window.app.ui.is_running, "the clock has stopped:\n{}", self.window.shown());
+        assert!(
+            self.window.app.ui.clock.is_running(),
+            "the clock has stopped:\n{}",
+            self.window.shown()
+        );
         self.window.app.now += TICK_MICROS;
         self.window.pass_ticks(1);
         self.show_frame();

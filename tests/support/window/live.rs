@@ -2,7 +2,7 @@
 
 use crate::support::window::frame_text::text;
 use granary::session::{LessonProgress, Simulation};
-use granary::tui::app::handlers::export::ExportError;
+use granary::tui::features::saving::ExportError;
 use granary::tui::frontends::window::{Device, Window};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::decode::Decoder;

@@ -15,11 +15,14 @@ pub mod sessions;
 
 use crate::support::window::frame_text::text;
 use granary::cluster::{ClusterView, Setup};
+use granary::explain::why::Answer;
 use granary::ids::NodeId;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{Page, ShippedPlay, Simulation, shipped_play};
+use granary::transport::MessageNumber;
 use granary::tui::app::frame;
+use granary::tui::features::causes::state::Question;
 use granary::tui::state::layout::Layout;
 use granary::tui::state::{App, LoopRequest};
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
@@ -96,14 +99,14 @@ impl TestWindow {
 
     /// Switches colours off, so that the edges of cells and the mark of a check are text.
     pub fn without_colors(mut self) -> Self {
-        self.app.ui.preferences.theme = Theme::new(Palette::Never, false);
+        self.app.preferences.theme = Theme::new(Palette::Never, false);
         self
     }
 
     /// Chooses the overview as the presenter view's scene, as `v` does, but without a message.
     pub fn keep_overview(&mut self) -> &mut Self {
-        let words = self.app.ui.focus_words().replacen(' ', " scene=overview ", 1);
-        self.app.ui.restore_focus(&words, self.app.now);
+        let words = self.app.focus_words().replacen(' ', " scene=overview ", 1);
+        self.app.restore_focus(&words);
         self
     }
 
@@ -172,7 +175,8 @@ impl TestWindow {
                 self.press(key);
                 continue;
             }
-            let typed = self.app.ui.prompt.as_ref().map(granary::tui::state::prompt::Prompt::text);
+            let typed =
+                self.app.ui.prompt.get().map(granary::tui::features::prompt::state::Prompt::text);
             if typed.is_some_and(|text| !text.is_empty() && !text.ends_with(' ')) {
                 self.press(Key::char(' '));
             }
@@ -297,15 +301,34 @@ impl TestWindow {
         self
     }
 
+    /// The text in the help's search field. Fails if the help is closed.
+    pub fn help_search(&self) -> &str {
+        self.app.ui.help().expect("the help is open").search()
+    }
+
+    /// The open answers to a why-question.
+    pub fn answers(&self) -> &[Answer] {
+        self.app.ui.question().map_or(&[], Question::answers)
+    }
+
+    pub fn selected_message(&self) -> Option<MessageNumber> {
+        self.app.view().selected_message().map(|flight| flight.number)
+    }
+
     /// The status line's response to the last key, or an empty string.
     pub fn status_line(&self) -> String {
-        let status = self.app.ui.status.as_ref();
+        let status = self.app.ui.status.line();
         status.map_or(String::new(), |line| line.text.clone())
     }
 }
 
+/// A window in its initial state, to draw other simulations with [`App::view_of`].
+pub fn blank_app() -> App {
+    App::new(Simulation::new(Setup { nodes: 1, ..Setup::paper() }))
+}
+
 /// A key by its name, or the letter itself.
-fn key(word: &str) -> Key {
+pub fn key(word: &str) -> Key {
     named_key(word).unwrap_or_else(|| Key::char(word.chars().next().expect("a letter")))
 }
 

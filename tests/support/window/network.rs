@@ -14,7 +14,7 @@ pub fn network_lines(window: &mut TestWindow) -> Vec<String> {
 
 /// The cards of a window, in server order. This switches its colours off.
 pub fn cards(window: &mut TestWindow) -> Vec<Card> {
-    let theme = &mut window.app.ui.preferences.theme;
+    let theme = &mut window.app.preferences.theme;
     *theme = Theme::new(Palette::Never, theme.is_ascii());
     let lines = network_lines(window);
     let rows: Vec<Vec<char>> = lines.iter().map(|line| line.chars().collect()).collect();

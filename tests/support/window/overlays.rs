@@ -5,7 +5,7 @@ use granary::explain::why::Answer;
 
 /// The open answers, as one line.
 pub fn open_answers(window: &TestWindow) -> String {
-    let answers = &window.app.ui.opened.answers;
+    let answers = window.answers();
     answers.iter().flat_map(Answer::lines).collect::<Vec<_>>().join(" ")
 }
 

@@ -5,6 +5,7 @@ use granary::cluster::Setup;
 use granary::ids::NodeId;
 use granary::session::Simulation;
 use granary::tui::app::bindings::BINDINGS;
+use granary::tui::features::chaos;
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::layout::{
     Band, Layout, LayoutNeeds, ReadingKind, ReadingSpace, SizeClass,
@@ -48,14 +49,14 @@ fn run_line(mut window: TestWindow, line: &str) -> TestWindow {
     if !line.is_empty() {
         window.line(line);
     }
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     window
 }
 
 /// A new cluster on which chaos has been started.
 pub fn chaos(nodes: u64, seed: u64) -> TestWindow {
     let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::paper() }));
-    window.app.start_chaos().expect("chaos is available");
+    chaos::start(&mut window.app).expect("chaos is available");
     window
 }
 

@@ -10,6 +10,7 @@ use granary::play::parse_play;
 use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
+use granary::tui::features::chaos::start as start_chaos;
 
 /// Runs the clock up to a tick, asking for `batch` ticks at a time.
 fn run_to(window: &mut TestWindow, tick: u64, batch: u64) {
@@ -31,7 +32,7 @@ fn it_causes_every_kind_of_fault_and_request_in_any_cluster() {
         ["seed 2", "set prevote on; set checkquorum on", "set noop off", "set election off"];
     for (nodes, settings) in (1..=9).flat_map(|nodes| settings.map(|it| (nodes, it))) {
         let mut window = TestWindow::playing(&format!("cluster {nodes}; {settings}"));
-        window.app.start_chaos().expect("chaos is available");
+        start_chaos(&mut window.app).expect("chaos is available");
         run_to(&mut window, 3000, 100);
         let play = saved(&window);
         let of_network = if nodes > 1 { &["partition", "heal"][..] } else { &[] };
@@ -57,7 +58,7 @@ fn the_run_depends_on_the_seed_but_not_on_the_speed() {
 fn a_log_is_repaired_within_a_minute_and_each_action_can_be_read() {
     for seed in 1..=6 {
         let mut app = chaos([3, 5][usize::from(seed % 2 == 0)], seed).app;
-        app.ui.preferences.set_motion(false);
+        app.preferences.set_motion(false);
         let mut window = LiveWindow::of(app);
         let mut reports = Vec::new();
         // Bounded: by the assertion on the window's clock.
@@ -122,7 +123,7 @@ fn why_does_not_blame_the_user_for_its_faults() {
 #[test]
 fn it_is_refused_in_a_task() {
     let mut window = crate::support::window::lessons::first_task("lessons/first-election");
-    assert_eq!(window.app.start_chaos(), Err("chaos is not available in a task".to_owned()));
+    assert_eq!(start_chaos(&mut window.app), Err("chaos is not available in a task".to_owned()));
 }
 
 #[test]
@@ -132,8 +133,8 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
         let mut places = std::collections::BTreeMap::new();
         for turn in 0..200 {
             window.pass_ticks(1);
-            window.app.ui.is_running = turn % 3 > 0;
-            window.app.ui.status = None;
+            window.app.ui.clock.set_running(turn % 3 > 0);
+            window.app.ui.status.clear();
             let bar = window.shown().lines().last().expect("a bar").to_owned();
             let hints = [
                 "s tick",
@@ -172,7 +173,7 @@ fn the_prompt_and_the_menu_turn_it_on_and_off() {
         .keys("Enter")
         .sees("CHAOS")
         .pass_ticks(60);
-    assert!(window.view().last_request().0 > 0 && window.app.ui.follows_leader);
+    assert!(window.view().last_request().0 > 0 && window.app.ui.selection.follows_leader());
 }
 
 #[test]
@@ -280,7 +281,7 @@ fn a_typed_command_is_undone_together_with_its_faults() {
 #[test]
 fn it_leaves_plays_alone_and_commands_in_which_no_time_passes() {
     let mut window = TestWindow::playing("cluster 3; tick 300; note \"The end.\"");
-    window.app.start_chaos().expect("chaos is available");
+    start_chaos(&mut window.app).expect("chaos is available");
     window.keys("n").sees("The end.").line("repeat 20: settle");
     assert_eq!((window.view().now().0, window.view().last_request().0), (300, 0));
 }

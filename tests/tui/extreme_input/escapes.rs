@@ -15,7 +15,6 @@ use granary::tui::screen::draw::draw;
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 use granary::tui::toolkit::pen::columns;
 use granary::tui::toolkit::print::write_changes;
-use granary::tui::view_model::View;
 
 const SIZES: [(u16, u16); 3] = [(120, 40), (80, 24), (60, 20)];
 
@@ -54,7 +53,7 @@ fn check(window: &mut TestWindow, what: &str) {
     let size = window.size;
     let layout = window.layout();
     let (mut drawn, mut text) = (blank(layout.area), String::new());
-    draw(&View::of(&window.app.simulation, &window.app.ui), &layout, &mut drawn);
+    draw(&window.app.view(), &layout, &mut drawn);
     write_changes(&blank(layout.area), &drawn, &mut text);
     let seen = emulate(text.as_bytes(), size);
     assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());

@@ -2,12 +2,11 @@
 //! still draw a frame and respond to the next key.
 
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::LESSON;
-use crate::support::window::scenarios::all_modes;
+use crate::support::window::scenarios::{LESSON, all_modes};
 use granary::ids::Tick;
 use granary::tui::app::bindings::BINDINGS;
-use granary::tui::state::prompt::LINE_MAX;
-use granary::tui::state::{LoopRequest, Mode, OpenOverlay, Pane};
+use granary::tui::features::prompt::state::LINE_MAX;
+use granary::tui::state::{LoopRequest, Mode, Pane};
 use granary::tui::toolkit::input::decode::Decoder;
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 use std::collections::BTreeSet;
@@ -47,7 +46,7 @@ fn feed_bytes(window: &mut TestWindow, bytes: &[u8]) {
         decoder.feed(piece, &mut inputs);
         for input in inputs.drain(..) {
             if window.send(&input) == LoopRequest::Quit {
-                window.app.ui.opened = OpenOverlay::default();
+                window.app.ui.close_overlay();
             }
         }
         window.shown();
@@ -64,11 +63,11 @@ fn an_unbracketed_paste_is_typed_up_to_the_line_limit() {
     let mut window = TestWindow::of(3);
     window.press(Key::char(':'));
     feed_bytes(&mut window, &[b'x'; 4 * LINE_MAX]);
-    let text = window.app.ui.prompt.as_ref().expect("the line is open").text().len();
+    let text = window.app.ui.prompt.get().expect("the line is open").text().len();
     assert!(text <= LINE_MAX, "a line of {text} bytes");
     window.shown();
     window.press(Key::plain(KeyCode::Esc));
-    assert!(window.app.ui.prompt.is_none());
+    assert!(!window.app.ui.prompt.is_open());
 }
 
 #[test]
@@ -77,7 +76,7 @@ fn a_bracketed_paste_of_ten_mebibytes_is_cut_at_the_line_limit() {
     window.press(Key::char(':'));
     let paste = format!("\u{1b}[200~{}\u{1b}[201~", "tick 5; ".repeat((10 << 20) / 8));
     feed_bytes(&mut window, paste.as_bytes());
-    let text = window.app.ui.prompt.as_ref().expect("the line is open").text().len();
+    let text = window.app.ui.prompt.get().expect("the line is open").text().len();
     assert!(text <= LINE_MAX, "a line of {text} bytes");
     assert_eq!(window.view().now(), Tick(0), "a paste is not run");
 }
@@ -92,7 +91,7 @@ fn the_window_still_responds_after_every_case_of_the_key_corpus() {
             window.shown();
             window.keys("Esc Esc Esc Esc");
             let before = window.view().now();
-            window.app.ui.is_running = false;
+            window.app.ui.clock.pause();
             window.keys("F s");
             assert!(window.view().now() > before, "{} behind {opening:?}", case.name);
         }

@@ -98,7 +98,7 @@ impl Walk {
         let request = self.window.send(&input);
         let may_ask = matches!(input, Input::Key(_) | Input::Click { .. });
         assert!(request == LoopRequest::Nothing || may_ask);
-        if self.window.app.ui.is_running {
+        if self.window.app.ui.clock.is_running() {
             self.window.app.pass_ticks(1);
         }
         for _ in 0..self.below(4) {

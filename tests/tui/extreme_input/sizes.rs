@@ -8,7 +8,6 @@ use granary::tui::screen::draw::draw;
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::Pane;
 use granary::tui::state::layout::{SIZE_MAX, SIZE_MIN};
-use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -52,7 +51,7 @@ fn shown(window: &mut TestWindow, (width, height): (u16, u16)) -> String {
             buffer[(column, row)].reset();
         }
     }
-    draw(&View::of(&window.app.simulation, &window.app.ui), &layout, &mut buffer);
+    draw(&window.app.view(), &layout, &mut buffer);
     let mut text = String::new();
     for row in 0..buffer.area.height {
         for column in 0..buffer.area.width {
@@ -78,7 +77,7 @@ fn every_pane_stays_inside_the_screen_at_every_size() {
     let mut window = busy();
     for size in sizes() {
         for row in PANES.iter().filter(|row| row.pane.can_have_focus()) {
-            window.app.ui.focus_pane(row.pane);
+            window.app.ui.selection.focus_pane(row.pane);
             shown(&mut window, size);
         }
     }
@@ -89,10 +88,10 @@ fn every_view_stays_inside_the_screen_at_every_size_with_each_focus() {
     for keys in VIEWS {
         let mut window = busy().sized(200, 60);
         window.keys(keys);
-        assert!(window.app.ui.prompt.is_none(), "`{keys}` was refused:\n{}", window.shown());
+        assert!(!window.app.ui.prompt.is_open(), "`{keys}` was refused:\n{}", window.shown());
         let mut focused = BTreeSet::new();
         let mut guard = LoopGuard::new("the focus to return");
-        while focused.insert(window.app.ui.focus_words()) {
+        while focused.insert(window.app.focus_words()) {
             guard.count();
             // A small screen may move the focus, so each size starts from a copy.
             for size in sizes() {

@@ -44,7 +44,7 @@ fn the_help_explains_symbols_and_marks_active_keys() {
 #[test]
 fn the_help_shows_symbols_in_ascii_when_the_screen_does() {
     let mut window = TestWindow::of(5);
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     window.keys("? candidate").sees("C o");
     assert!(window.shown().is_ascii(), "{}", window.shown());
     window.keys("Esc Esc ? learner").sees("n ");

@@ -68,7 +68,7 @@ fn open_lets_a_file_come_before_the_new_figures_but_not_in_a_page() {
     let mut window = TestWindow::of(5);
     assert_eq!(open(&mut window, "figure-4"), LoopRequest::Open("figure-4".to_owned()));
     assert_eq!(open(&mut window, "figure-7"), LoopRequest::Nothing);
-    window.app.ui.preferences.in_browser = true;
+    window.app.preferences.in_browser = true;
     open(&mut window, "figure 4");
     assert_eq!(open_name(&window), Some("figure-4"));
 }
@@ -142,7 +142,7 @@ fn every_play_that_the_index_names_exists() {
 #[test]
 fn a_paste_into_the_search_stays_text_and_has_a_limit() {
     let mut window = searching("a\x1b[2Jb: ?");
-    assert_eq!(window.app.ui.opened.typed, "a\x1b[2Jb: ?");
+    assert_eq!(window.help_search(), "a\x1b[2Jb: ?");
     assert!(!window.shown().contains('\x1b'));
     assert!(searching(&"term ".repeat(1000)).status_line().starts_with("too long"));
 }

@@ -368,7 +368,7 @@ fn a_fact_that_only_the_manual_has_is_found() {
     ] {
         let mut window = help_with_query(question);
         assert!(selected_line(&mut window).contains(section), "{}", window.shown());
-        window.click_on(section).sees(fact).keys("Esc").app.ui.preferences.in_browser = true;
+        window.click_on(section).sees(fact).keys("Esc").app.preferences.in_browser = true;
         window.misses("(manual: ");
     }
 }
@@ -400,8 +400,8 @@ fn no_key_acts_while_the_search_holds_text() {
     let everything: String = (' '..='~').chain(['？', 'ж']).collect();
     let mut window = help_with_query(&format!("a{everything}"));
     window.press(Key::char('x').with_alt());
-    assert_eq!(window.app.ui.opened.typed, format!("a{everything}"));
-    assert!(window.app.ui.prompt.is_none() && window.app.simulation.history().is_at_start());
+    assert_eq!(window.help_search(), format!("a{everything}"));
+    assert!(!window.app.ui.prompt.is_open() && window.app.simulation.history().is_at_start());
     window.keys("Ctrl-U").sees("type to search").keys("?").misses("Help");
 }
 
@@ -435,10 +435,10 @@ fn a_web_page_leaves_out_what_only_a_terminal_has() {
         assert!(!for_both.collect::<String>().contains("granary-tui"), "{block}");
     }
     let mut window = help_with_query("how do I change the seed");
-    window.sees("--seed").app.ui.preferences.in_browser = true;
+    window.sees("--seed").app.preferences.in_browser = true;
     window.sees("All chance comes").misses("--seed");
     let mut window = help_with_query("install");
-    window.sees("cargo install").app.ui.preferences.in_browser = true;
+    window.sees("cargo install").app.preferences.in_browser = true;
     window.misses("How do I install it").misses("cargo install");
 }
 

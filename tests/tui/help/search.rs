@@ -42,7 +42,7 @@ fn the_help_search_finds_related_words_and_glossary_entries() {
 fn letters_search_the_help() {
     let mut window = TestWindow::of(5);
     window.keys("?quit");
-    assert_eq!(window.app.ui.opened.typed, "quit");
+    assert_eq!(window.help_search(), "quit");
     window.keys("Ctrl-U");
     window.keys("crash Enter");
     assert!(

@@ -26,10 +26,10 @@ fn during_a_demonstration_it_changes_only_in_its_three_places_or_for_a_message()
         let mut styles = BTreeSet::new();
         demonstrate(&mut TestWindow::of(servers).sized(width, height), |window| {
             let ui = &window.app.ui;
-            if ui.prompt.is_some() || ui.status.is_some() || !ui.is_running {
+            if ui.prompt.is_open() || ui.status.line().is_some() || !ui.clock.is_running() {
                 return;
             }
-            let selected = window.view().node(ui.selected).expect("it exists");
+            let selected = window.view().node(ui.selection.server()).expect("it exists");
             let verb = if selected.is_up() { "x crash" } else { "r restart" };
             let server = format!("{verb} {}", selected.id());
             let network = if window.view().network().has_cuts() { "H heal" } else { "p split" };
@@ -56,8 +56,8 @@ fn it_is_the_same_while_paused_at_an_election_an_rpc_and_a_repair() {
         for (width, height) in [(80, 24), (120, 30)] {
             let mut window = after(5, line).sized(width, height);
             window.keys(keys).layout();
-            window.app.ui.status = None;
-            let server = format!("x crash {}", window.app.ui.selected);
+            window.app.ui.status.clear();
+            let server = format!("x crash {}", window.app.ui.selection.server());
             let expected = expected_line(width, ["space run", &server, "p split"]);
             assert_eq!(bottom_line(&mut window), expected, "{line}, {keys}");
         }
@@ -70,7 +70,7 @@ fn it_names_the_server_that_x_crashes_after_the_selection_has_followed_a_new_lea
     window.sees("x crash s1").line("elect s4; settle").click_on("x crash s4");
     let down = window.view().nodes().filter(|node| !node.is_up()).map(NodeView::id);
     assert_eq!(down.collect::<Vec<_>>(), [NodeId(4)]);
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     window.click_on("r restart s4");
     assert!(window.view().nodes().all(NodeView::is_up));
 }

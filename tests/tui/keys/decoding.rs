@@ -341,7 +341,7 @@ fn a_key_with_alt_does_not_discard_the_typed_line() {
     for key in ["\x1b\t", "\x1b\x1b[A", "\x1b\x1b[3~", "\x1b\x1bOw"] {
         let mut window = TestWindow::of(3);
         send_bytes(window.keys(": tick 17"), key.as_bytes()).sees("tick 17");
-        assert!(window.app.ui.prompt.is_some(), "{key:?}");
+        assert!(window.app.ui.prompt.is_open(), "{key:?}");
     }
 }
 

@@ -2,12 +2,11 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::all_modes;
-use crate::support::window::scenarios::{LESSON, elected};
+use crate::support::window::scenarios::{LESSON, all_modes, elected};
 use granary::tui::app::bindings::BINDINGS;
-use granary::tui::state::prompt::EDITS;
 use granary::tui::state::{LoopRequest, Mode};
 use granary::tui::toolkit::input::{Input, Key, KeyCode, name};
+use granary::tui::toolkit::line_editor::EDITS;
 use std::collections::BTreeSet;
 
 /// Windows in every key mode, and in some corner cases.
@@ -104,12 +103,12 @@ fn every_key_in_every_mode_does_something_or_says_why_not() {
         let sizes = [(80, 24), (60, 20), (120, 40), (200, 60)];
         for size in sizes.into_iter().take(short_or_long(2, sizes.len())) {
             window.size = size;
-            window.app.ui.status = None;
+            window.app.ui.status.clear();
             let before = window.frame();
             for key in keys() {
                 let is_edit =
                     EDITS.iter().any(|(edit, _)| *edit == key) || key == Key::plain(KeyCode::Tab);
-                if window.app.ui.prompt.is_some() && is_edit {
+                if window.app.ui.prompt.is_open() && is_edit {
                     continue;
                 }
                 let mut tried = TestWindow { app: window.app.clone(), size };
@@ -141,13 +140,13 @@ fn tab_cycles_through_the_visible_panes() {
         window.size = size;
         let mut seen = BTreeSet::new();
         for _ in 0..panes {
-            seen.insert(window.app.ui.focused_pane());
+            seen.insert(window.app.ui.selection.focused_pane());
             window.keys("Tab");
         }
         assert_eq!(seen.len(), panes, "{size:?}");
-        assert_eq!(window.app.ui.focused_pane(), granary::tui::state::Pane::Logs);
+        assert_eq!(window.app.ui.selection.focused_pane(), granary::tui::state::Pane::Logs);
         window.keys("BackTab Tab");
-        assert_eq!(window.app.ui.focused_pane(), granary::tui::state::Pane::Logs);
+        assert_eq!(window.app.ui.selection.focused_pane(), granary::tui::state::Pane::Logs);
     }
 }
 
@@ -276,12 +275,12 @@ fn right_still_enters_a_log_and_too_many_lefts_stop_at_its_start() {
     let mut window = TestWindow::of(3);
     window.keys("t").keys(&"Right ".repeat(12));
     let moment = window.app.simulation.history().here();
-    assert!(window.keys("1 Right").app.ui.on_entry);
+    assert!(window.keys("1 Right").app.ui.selection.is_on_entry());
     assert_eq!(
         window.keys("Left Left Left").status_line(),
         "this is the start of the log: E steps back"
     );
-    assert!(window.keys("Right").app.ui.on_entry);
+    assert!(window.keys("Right").app.ui.selection.is_on_entry());
     window.keys("Left z Right");
     assert_eq!(window.app.simulation.history().here(), moment);
 }

@@ -17,10 +17,10 @@ fn a_full_width_form_is_its_twin_except_in_a_text_field() {
     window.keys("２ ｘ").sees("s2  ✗ DOWN").keys("？").sees("Help").keys("？").misses("Help");
     window.keys("： ｘы");
     assert_eq!(
-        window.app.ui.prompt.as_ref().map(granary::tui::state::prompt::Prompt::text),
+        window.app.ui.prompt.get().map(granary::tui::features::prompt::state::Prompt::text),
         Some("ｘы")
     );
-    assert_eq!(window.keys("Esc ? ｘ？").app.ui.opened.typed, "ｘ？");
+    assert_eq!(window.keys("Esc ? ｘ？").help_search(), "ｘ？");
 }
 
 #[test]

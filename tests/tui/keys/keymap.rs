@@ -196,8 +196,8 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
         let is_open = moment.top_pane().is_some()
             || moment.is_typing()
             || moment.playing_as.is_some()
-            || !app.ui.follows_newest
-            || app.ui.focused_pane() == Pane::Network;
+            || !app.ui.causes.follows_newest()
+            || app.ui.selection.focused_pane() == Pane::Network;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
 }

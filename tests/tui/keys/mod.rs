@@ -9,3 +9,4 @@ mod keymap;
 mod mouse;
 mod navigation;
 mod too_small;
+mod without_frames;

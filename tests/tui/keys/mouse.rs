@@ -16,17 +16,17 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
     let mut window = elected();
     window.line("submit set x 5").line("settle");
     window.click_on("s4  ● follower").sees("▌s4");
-    assert_eq!(window.app.ui.selected, NodeId(4));
+    assert_eq!(window.app.ui.selection.server(), NodeId(4));
     let (column, row) = window.position_of("s3  ● follower");
     window.send(&Input::Click { column: column + 40, row });
-    assert_eq!(window.app.ui.selected, NodeId(3));
+    assert_eq!(window.app.ui.selection.server(), NodeId(3));
     assert_eq!(window.app.ui.pane_scroll(Pane::Logs).cursor, 1);
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
     window.click_on("Why");
-    assert_eq!(window.app.ui.focused_pane(), Pane::Why);
+    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Why);
     let mut window = window.sized(200, 60);
     window.click_on("─ Clients ─");
-    assert_eq!(window.app.ui.focused_pane(), Pane::Store);
+    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Store);
 }
 
 #[test]
@@ -42,13 +42,13 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
     turn_wheel(&mut window, "Why", true);
-    assert_eq!(window.app.ui.focused_pane(), Pane::Why);
+    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Why);
     assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before - 3);
     turn_wheel(&mut window, "Why", false);
     assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before);
     window.keys("3");
     turn_wheel(&mut window, "s3  ●", false);
-    assert_eq!(window.app.ui.selected, NodeId(4), "one server a notch");
+    assert_eq!(window.app.ui.selection.server(), NodeId(4), "one server a notch");
 }
 
 #[test]
@@ -127,9 +127,9 @@ fn assert_covers(
 ) {
     window.layout();
     let state = |app: &granary::tui::state::App| {
-        let typed = app.ui.prompt.as_ref().map(|prompt| prompt.text().to_owned());
+        let typed = app.ui.prompt.get().map(|prompt| prompt.text().to_owned());
         (
-            app.ui.focus_words(),
+            app.focus_words(),
             app.ui.pane_scroll(Pane::Why),
             typed,
             app.has_work(),
@@ -149,7 +149,7 @@ fn assert_covers(
 fn a_click_does_not_reach_what_is_covered() {
     let mut window = elected();
     window.line("submit set x 5; tick 30");
-    window.app.ui.say("a long message ".repeat(20));
+    window.app.ui.status.say("a long message ".repeat(20));
     assert_covers(&mut window, 20..24, 0..80);
 
     let completions = window.keys(": s").layout().completions;

@@ -3,9 +3,11 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
-use granary::tui::state::prompt::PromptKind;
-use granary::tui::state::{Pane, Ui};
-use granary::tui::toolkit::input::Key;
+use granary::tui::features::help::state::Help;
+use granary::tui::features::navigation::go;
+use granary::tui::features::prompt::state::Prompt;
+use granary::tui::state::{Pane, PromptKind};
+use granary::tui::toolkit::input::{Input, Key};
 use granary::tui::toolkit::scroll::{Extent, Motion, Scroll};
 
 #[test]
@@ -101,58 +103,60 @@ fn the_cursor_stays_on_the_page_and_the_page_within_the_list() {
 
 #[test]
 fn selecting_a_server_stops_following_the_leader() {
-    let mut ui = Ui::default();
-    assert!(ui.follows_leader);
-    assert!(!ui.select(NodeId(6), 5));
-    assert!(!ui.select(NodeId(0), 5));
-    assert!(ui.follows_leader);
-    assert!(ui.go(Motion::Down, 5, PAGE));
-    assert_eq!(ui.selected, NodeId(2));
-    assert!(!ui.follows_leader);
-    assert!(ui.go(Motion::Last, 5, PAGE));
-    assert!(!ui.go(Motion::Down, 5, PAGE));
-    assert_eq!(ui.selected, NodeId(5));
-    ui.follow();
-    assert!(ui.follows_leader && ui.follows_newest);
+    let mut app = TestWindow::of(5).app;
+    assert!(app.ui.selection.follows_leader());
+    assert!(!app.ui.selection.select(NodeId(6), 5));
+    assert!(!app.ui.selection.select(NodeId(0), 5));
+    assert!(app.ui.selection.follows_leader());
+    assert!(go(&mut app, Motion::Down, PAGE));
+    assert_eq!(app.ui.selection.server(), NodeId(2));
+    assert!(!app.ui.selection.follows_leader());
+    assert!(go(&mut app, Motion::Last, PAGE));
+    assert!(!go(&mut app, Motion::Down, PAGE));
+    assert_eq!(app.ui.selection.server(), NodeId(5));
+    app.ui.follow();
+    assert!(app.ui.selection.follows_leader() && app.ui.causes.follows_newest());
 }
 
 #[test]
 fn the_log_follows_its_newest_entry_until_it_is_scrolled() {
-    let mut ui = Ui::default();
-    ui.fit_scroll(Pane::Logs, PAGE);
-    assert_eq!(ui.pane_scroll(Pane::Logs), Scroll { cursor: 99, top: 90 });
-    assert!(ui.go(Motion::Right, 5, PAGE), "from the server to its log");
-    assert!(ui.go(Motion::Left, 5, PAGE));
-    ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
-    assert_eq!(ui.pane_scroll(Pane::Logs), Scroll { cursor: 98, top: 90 });
-    assert!(ui.go(Motion::Down, 5, PAGE), "up and down choose a server");
-    assert_eq!(ui.selected, NodeId(2));
-    assert_eq!(ui.pane_scroll(Pane::Logs).cursor, 98);
-    ui.follow();
-    ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
-    assert_eq!(ui.pane_scroll(Pane::Logs).cursor, 199);
+    let mut app = TestWindow::of(5).app;
+    app.ui.fit_scroll(Pane::Logs, PAGE);
+    assert_eq!(app.ui.pane_scroll(Pane::Logs), Scroll { cursor: 99, top: 90 });
+    assert!(go(&mut app, Motion::Right, PAGE), "from the server to its log");
+    assert!(go(&mut app, Motion::Left, PAGE));
+    app.ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
+    assert_eq!(app.ui.pane_scroll(Pane::Logs), Scroll { cursor: 98, top: 90 });
+    assert!(go(&mut app, Motion::Down, PAGE), "up and down choose a server");
+    assert_eq!(app.ui.selection.server(), NodeId(2));
+    assert_eq!(app.ui.pane_scroll(Pane::Logs).cursor, 98);
+    app.ui.follow();
+    app.ui.fit_scroll(Pane::Logs, Extent { count: 200, ..PAGE });
+    assert_eq!(app.ui.pane_scroll(Pane::Logs).cursor, 199);
 }
 
 #[test]
 fn movement_keys_go_to_the_topmost_pane() {
-    let mut ui = Ui::default();
-    ui.open_pane(Pane::Help);
-    assert!(ui.go(Motion::PageDown, 5, PAGE));
-    assert_eq!(ui.selected, NodeId(1));
-    assert_eq!(ui.pane_scroll(Pane::Help).cursor, 10);
+    let mut app = TestWindow::of(5).app;
+    app.update(&Input::Key(Key::char('?')));
+    *app.ui.pane_scroll_mut(Pane::Help) = Scroll::default();
+    assert!(go(&mut app, Motion::PageDown, PAGE));
+    assert_eq!(app.ui.selection.server(), NodeId(1));
+    assert_eq!(app.ui.pane_scroll(Pane::Help).cursor, 10);
 }
 
 #[test]
 fn esc_closes_the_prompt_first_and_then_the_overlay() {
-    let mut ui = Ui::default();
-    ui.open_pane(Pane::Help);
-    ui.open_prompt(PromptKind::Search, "");
-    assert!(ui.prompt.is_some());
-    assert!(ui.edit(Key::char('x')));
-    assert!(ui.close());
-    assert_eq!((ui.prompt.is_some(), ui.top_pane()), (false, Some(Pane::Help)));
-    assert!(!ui.edit(Key::char('x')));
-    assert!(ui.close());
-    assert_eq!(ui.top_pane(), None);
-    assert!(!ui.close());
+    let mut app = TestWindow::of(5).app;
+    app.update(&Input::Key(Key::char('?')));
+    app.ui.prompt.open(PromptKind::Search, "");
+    assert!(app.ui.prompt.is_open());
+    app.update(&Input::Key(Key::char('x')));
+    assert_eq!(app.ui.prompt.get().map(Prompt::text), Some("x"));
+    assert!(app.ui.close());
+    assert_eq!((app.ui.prompt.is_open(), app.ui.top_pane()), (false, Some(Pane::Help)));
+    assert_eq!(app.ui.help().map(Help::search), Some(""));
+    assert!(app.ui.close());
+    assert_eq!(app.ui.top_pane(), None);
+    assert!(!app.ui.close());
 }

@@ -21,7 +21,7 @@ fn check_borders(window: &mut TestWindow, name: &str) -> usize {
         let columns = (0..frame.area.width).filter(|x| frame[(*x, top)].symbol() == "│");
         borders.extend(columns.map(|x| (x, top..bottom)));
     }
-    if !window.app.ui.presents {
+    if !window.app.ui.display.presents() {
         let areas = layout.places.iter().map(|place| place.area).chain(layout.reading_area);
         borders.extend(areas.filter(|it| it.x > 0).map(|it| (it.x - 1, it.y..it.bottom())));
     }
@@ -43,7 +43,7 @@ fn no_page_of_a_built_in_play_breaks_a_border() {
             window.keys(keys);
             for _ in 0..PAGES_MAX {
                 // A long status covers the panes on purpose.
-                window.app.ui.status = None;
+                window.app.ui.status.clear();
                 border_count += check_borders(&mut window, play.name);
                 if window.app.simulation.narrator().next_statement().is_none() {
                     break;

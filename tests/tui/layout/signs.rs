@@ -4,7 +4,8 @@ use crate::support::colors::XTERM;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
-use granary::tui::app::handlers::export::ExportError;
+use granary::tui::features::saving;
+use granary::tui::features::saving::ExportError;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 use granary::tui::toolkit::theme::{Palette, Theme};
@@ -24,7 +25,7 @@ fn the_legend_begins_with_the_signs_on_the_screen() {
     let legend = current_legend(&mut after(3, REPAIR));
     assert!(legend.contains(deleted) && !legend.contains(votes), "{legend}");
     let mut window = after(3, "elect s1");
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     let legend = current_legend(&mut window);
     assert!(legend.contains(votes) && !legend.contains(deleted), "{legend}");
     window.keys("Tab").sees("run or pause the clock");
@@ -70,7 +71,7 @@ fn the_picture_for_a_slide_has_only_the_logs() {
 #[test]
 fn a_second_slide_is_offered_under_a_name_for_a_slide() {
     let mut window = after(3, REPAIR);
-    window.app.saved("a.logs.svg", Err(ExportError::Exists));
+    saving::saved(&mut window.app, "a.logs.svg", Err(ExportError::Exists));
     window.sees("a_2.logs.svg");
 }
 

@@ -39,7 +39,7 @@ fn assert_panes_stay(mut window: TestWindow, name: &str) {
         if window.app.simulation.narrator().next_statement().is_none() {
             return;
         }
-        window.keys("PgDn").app.ui.status = None;
+        window.keys("PgDn").app.ui.status.clear();
         assert_eq!(places(&mut window), first, "{name}:\n{}", window.shown());
     }
     panic!("{name} does not end");
@@ -54,7 +54,7 @@ fn no_pane_moves_in_a_demonstration_with_the_clock_running() {
         let mut frame_count = 0;
         demonstrate(&mut TestWindow::of(servers).sized(width, height), |window| {
             // Completions cover Now and Why while a line is typed.
-            if window.shown().contains(" Welcome ") || window.app.ui.prompt.is_some() {
+            if window.shown().contains(" Welcome ") || window.app.ui.prompt.is_open() {
                 return;
             }
             let titles = ["─ Store ", "─ Now ", "─ Why "].map(|it| window.position_of(it));

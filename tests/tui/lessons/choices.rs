@@ -101,7 +101,7 @@ fn right_answers_are_saved_alike_from_a_lesson_and_from_its_copy_in_an_old_sessi
                 window.press_until("PgDn", |it| it.is_at_question());
                 window.keys(&ANSWER_LETTERS[question.right].to_lowercase().to_string()).layout();
             }
-            let text = window.app.ui.preferences.course.progress.text();
+            let text = window.app.preferences.course.progress.text();
             let saved = text.split_whitespace().find_map(|word| word.strip_prefix("guesses="));
             assert_eq!(saved.unwrap_or_default(), numbers.join(","), "{}", lesson.name);
         }

@@ -4,8 +4,8 @@ use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::session::{Page, all_shipped};
+use granary::tui::features::role_play::state::RolePlayStage;
 use granary::tui::state::Pane;
-use granary::tui::state::played_server::RolePlayStage;
 use granary::tui::toolkit::input::Input;
 use std::collections::BTreeSet;
 
@@ -36,7 +36,7 @@ fn copy(window: &TestWindow) -> TestWindow {
 }
 
 fn is_asked_as_server(window: &TestWindow) -> bool {
-    window.app.ui.played.as_ref().is_some_and(|played| played.stage == RolePlayStage::Asked)
+    window.app.ui.role_play.played().is_some_and(|played| played.stage() == RolePlayStage::Asked)
 }
 
 fn questions_of(mut window: TestWindow) -> Vec<Case> {
@@ -72,8 +72,7 @@ fn cases(step: usize, size_count: usize) -> Vec<Case> {
             let [before, question] = [&case.before, &case.question].map(|window| {
                 let mut window = copy(window);
                 window.size = SIZES[(index + 3 * turn) % SIZES.len()];
-                window.app.ui.preferences.in_browser =
-                    (index / SIZES.len() + turn).is_multiple_of(2);
+                window.app.preferences.in_browser = (index / SIZES.len() + turn).is_multiple_of(2);
                 window.layout();
                 window.app.now += 5_000_000;
                 window
@@ -96,13 +95,14 @@ impl Case {
     fn outcome(&self, window: &TestWindow) -> Outcome {
         let simulation = &window.app.simulation;
         let (answer, is_over) = if is_asked_as_server(&self.question) {
-            let count =
-                |it: &TestWindow| it.app.ui.played.as_ref().map(|played| played.role_play.count());
+            let count = |it: &TestWindow| {
+                it.app.ui.role_play.played().map(|played| played.role_play().count())
+            };
             let played =
-                window.app.ui.played.as_ref().filter(|_| count(window) == count(&self.question));
+                window.app.ui.role_play.played().filter(|_| count(window) == count(&self.question));
             (
-                played.and_then(|it| it.role_play.answer()),
-                played.is_some_and(|it| matches!(it.stage, RolePlayStage::Told { .. })),
+                played.and_then(|it| it.role_play().answer()),
+                played.is_some_and(|it| matches!(it.stage(), RolePlayStage::Told { .. })),
             )
         } else {
             let Some(Page::Question(index)) = self.question.app.simulation.page() else {

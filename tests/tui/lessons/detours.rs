@@ -8,6 +8,7 @@ use granary::cluster::{ClusterView, NodeView};
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
 use granary::session::{LESSONS, Page, RequestRecord, SHIPPED};
+use granary::tui::features::role_play;
 use granary::tui::state::Pane;
 
 /// Ticks to watch after a crash.
@@ -19,7 +20,7 @@ const PATIENCE: usize = 200;
 fn pass(window: &mut TestWindow, ticks: usize) {
     for _ in 0..ticks {
         window.pass_ticks(1);
-        window.press_until("Enter", |it| it.app.ui.alarm.is_none());
+        window.press_until("Enter", |it| !it.app.ui.alarm.is_open());
     }
 }
 
@@ -104,7 +105,9 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
                 !matches!(it.app.ui.top_pane(), Some(Pane::Alarm | Pane::Be))
             });
             // Role play would interrupt with questions.
-            window.app.ui.played = None;
+            // The second call dismisses the summary.
+            role_play::end(&mut window.app);
+            role_play::end(&mut window.app);
             let page = window.app.simulation.page();
             // Acting during a task is not a detour.
             if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {

@@ -5,6 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
+use granary::tui::features::presenter;
 use granary::tui::state::Pane;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
@@ -15,7 +16,7 @@ const PAGES_MAX: usize = 200;
 
 fn at_text(play: &str, number: usize) -> TestWindow {
     let mut window = TestWindow::shipped(play);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.keys(&"PgDn ".repeat(number));
     window
 }
@@ -81,7 +82,7 @@ fn no_shipped_question_is_answered_by_a_mark_or_a_count() {
         }
         for (width, height) in [(80, 24), (120, 30), (200, 50)] {
             let mut window = TestWindow::shipped(play.name).sized(width, height);
-            window.app.present_lecture();
+            presenter::present_lecture(&mut window.app);
             let mut is_open = false;
             for _ in 0..PAGES_MAX {
                 if let Some(Page::Text(index) | Page::Question(index)) =

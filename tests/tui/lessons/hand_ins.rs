@@ -3,6 +3,8 @@
 use crate::support::window::TestWindow;
 use granary::play::parse_play;
 use granary::session::course::grading::{Exercise, Judgement};
+use granary::tui::features::saving;
+use granary::tui::features::saving::copying;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Key, KeyCode};
 
@@ -25,7 +27,7 @@ fn type_line(window: &mut TestWindow, text: &str) -> LoopRequest {
 fn hand_in(window: &mut TestWindow, student: &str) -> String {
     let request = type_line(window.keys("W"), student);
     let LoopRequest::Save { name, text, .. } = request else { panic!("{request:?}") };
-    window.app.saved(&name, Ok(()));
+    saving::saved(&mut window.app, &name, Ok(()));
     text
 }
 
@@ -139,7 +141,7 @@ fn a_command_copied_in_a_task_says_that_it_lacks_the_task() {
     let LoopRequest::Copy(command) = window.keys("n n 5 t").press(Key::char('y')) else {
         panic!("nothing is copied");
     };
-    window.app.copied(&command, Ok(()));
+    copying::copied(&mut window.app, &command, Ok(()));
     window.sees("without the task");
 }
 

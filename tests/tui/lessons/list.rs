@@ -97,9 +97,9 @@ fn the_lesson_search_matches_titles_first_and_mentions_further_matches() {
 /// A new window, with the progress that this one has saved.
 fn restarted(window: &mut TestWindow) -> TestWindow {
     window.layout();
-    let saved = window.app.ui.preferences.course.progress.text();
+    let saved = window.app.preferences.course.progress.text();
     let mut window = TestWindow::of(5);
-    window.app.ui.preferences.course.progress = CourseProgress::read(&saved);
+    window.app.preferences.course.progress = CourseProgress::read(&saved);
     window
 }
 
@@ -117,7 +117,7 @@ fn the_list_resumes_the_lesson_that_was_read_last() {
 fn the_list_offers_the_lesson_after_a_finished_one_even_if_another_was_read_again() {
     let mut window = TestWindow::of(5);
     let saved = "first-election 19/19\nwho-may-win 17/17\n";
-    window.app.ui.preferences.course.progress = CourseProgress::read(saved);
+    window.app.preferences.course.progress = CourseProgress::read(saved);
     window.keys("L").sees("▌ 10 ");
     restarted(window.keys("2 Enter PgDn PgDn")).keys("L").sees("▌ 10 ");
 }
@@ -125,7 +125,7 @@ fn the_list_offers_the_lesson_after_a_finished_one_even_if_another_was_read_agai
 #[test]
 fn a_review_question_that_is_due_comes_before_the_last_lesson() {
     let mut window = TestWindow::of(5);
-    let course = &mut window.app.ui.preferences.course;
+    let course = &mut window.app.preferences.course;
     course.progress = CourseProgress::read("who-may-win 7/17 guesses=1\n");
     course.is_old = true;
     window.keys("L").sees("You gave a wrong answer here");
@@ -136,7 +136,7 @@ fn a_review_question_that_is_due_comes_before_the_last_lesson() {
 fn an_answer_is_saved_if_the_keys_that_resume_another_lesson_arrive_with_it() {
     let mut window = TestWindow::shipped("lessons/first-election");
     window.press_until("PgDn", |it| it.is_at_question());
-    window.app.ui.preferences.course.progress = CourseProgress::read("more-than-half-of-all 2/15");
+    window.app.preferences.course.progress = CourseProgress::read("more-than-half-of-all 2/15");
     let mut window = LiveWindow::of(window.app);
     window.press("bL3\r");
     let saved = window.0.device.saved_progress.text();

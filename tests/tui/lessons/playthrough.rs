@@ -14,14 +14,13 @@ use granary::play::pointing::without_pointing;
 use granary::play::print::statement_text;
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::rng::{Purpose, SeededRng};
-use granary::session::course::grading::best_hand_in;
-use granary::session::course::grading::{Exercise, Judgement};
+use granary::session::course::grading::{Exercise, Judgement, best_hand_in};
 use granary::session::course::progress::CourseProgress;
 use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped};
+use granary::tui::features::saving;
 use granary::tui::screen::screen_reader::screen_reader_text;
 use granary::tui::state::{LoopRequest, Pane};
 use granary::tui::toolkit::input::{Key, KeyCode};
-use granary::tui::view_model::View;
 
 /// A page of the play, and the trace hash at that page.
 type PageState = (Page, u64);
@@ -75,7 +74,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         };
         window.keys(&key);
         window.press_until("PgDn", |it| {
-            it.app.ui.alarm.is_none() && it.app.ui.top_pane() != Some(Pane::Be)
+            !it.app.ui.alarm.is_open() && it.app.ui.top_pane() != Some(Pane::Be)
         });
         let is_failed = window.status_line().starts_with("expect");
         assert!(!is_failed, "{}: {}", play.name, window.status_line());
@@ -148,14 +147,15 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
                     .text_at(place)
                     .expect("it is a text")
                     .to_owned();
-                let spoken = screen_reader_text(&View::of(&window.app.simulation, &window.app.ui));
+                let spoken = screen_reader_text(&window.app.view());
                 assert!(spoken.contains(&*without_pointing(&text)), "{}: {spoken}", play.name);
                 assert!(Phrase::all_in(&window.reading_column()).is_empty(), "{}", window.shown());
                 let phrases = Phrase::all_in(&text);
                 texts_that_point += usize::from(!phrases.is_empty());
                 let mut plain = TestWindow { app: window.app.clone(), size: window.size };
-                plain.app.ui.text.is_closed = true;
-                plain.app.ui.stores = window.layout().place(Pane::Store).is_some();
+                plain.app.ui.lesson.set_closed(true);
+                plain.app.ui.show_stores(window.layout().place(Pane::Store).is_some());
+                plain.app.ui.selection = window.app.ui.selection;
                 // The note on a deletion has priority over a tag.
                 let has_deletion = plain.shown().lines().take(12).any(|row| {
                     row.contains("✗ ")
@@ -513,7 +513,7 @@ fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
     // An alarm covers the text until it is closed.
     window.line("elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote").sees("vote-once");
     window.keys("Enter").line("deliver s3->s1 vote-reply; deliver s3->s2 vote-reply");
-    window.press_until("Enter", |it| it.app.ui.alarm.is_none());
+    window.press_until("Enter", |it| !it.app.ui.alarm.is_open());
     window.sees("Done, in 6 actions.").keys("PgDn");
     window.sees("▌ two");
 }
@@ -524,7 +524,7 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\nback begin\nnote \"three\"\nelect s3\nflush\nnote \"four\"\n";
     let mut window = TestWindow::playing(text);
     window.keys("PgDn PgDn").sees("vote-once").misses("▌ two").keys("PgDn");
-    window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
+    window.press_until("PgDn", |it| !it.app.ui.alarm.is_open());
     window.sees("▌ two").sees("vote-once");
     let two = window.view().trace_hash();
     window.keys("PgDn").sees("▌ three").sees("checks ok").misses("vote-once").misses("rule off");
@@ -538,13 +538,13 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
 fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     let mut window = TestWindow::of(5);
     window.line("open lessons/first-election").keys("PgDn PgDn PgDn a PgDn PgDn").sees("5 of 19");
-    let (name, read) = window.app.unsaved_progress.take().expect("it is to be written down");
+    let (name, read) = window.app.outbox.take_progress().expect("it is to be written down");
     assert_eq!((name, read.guesses[0]), ("lessons/first-election", Some(0)));
     let told = read.texts.told;
     window.line("open figure-8").keys("L g").sees(&format!("{told} of {}", read.texts.all));
     window.misses("Once more").keys("Esc");
     // A day later.
-    window.app.ui.preferences.course.is_old = true;
+    window.app.preferences.course.is_old = true;
     window
         .keys("L g Down Down Down")
         .sees("Once more")
@@ -566,7 +566,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
 #[test]
 fn a_lesson_that_has_gained_texts_resumes_at_the_text_where_it_was_left() {
     let mut window = TestWindow::of(5);
-    window.app.ui.preferences.course.progress = CourseProgress::read("first-election 11/16\n");
+    window.app.preferences.course.progress = CourseProgress::read("first-election 11/16\n");
     window.keys("L 2").sees("14 of 19").keys("Enter").sees("resumed at 14 of 19");
     assert_reads(&mut window, "Every 3 ticks, s5 sends a heartbeat");
 }
@@ -638,7 +638,7 @@ fn digits_select_a_lesson_and_the_list_opens_on_the_first_unfinished_one() {
     // A later session.
     let read = "what-a-log-is-for 16/16\nfirst-election 3/16\n";
     let mut window = TestWindow::of(5);
-    window.app.ui.preferences.course.progress = CourseProgress::read(read);
+    window.app.preferences.course.progress = CourseProgress::read(read);
     window.keys("L").sees("▌ 2 First election");
 }
 
@@ -658,7 +658,7 @@ fn a_saved_hand_in_reaches_the_goal_when_it_is_graded() {
     let exercise = Exercise::of(exercise).expect("it has a goal");
     let grade = exercise.grade(&parse_play(&text).expect("it is a play too"));
     assert_eq!((grade.student.as_deref(), grade.outcome), (Some("Ada L."), Judgement::Reached(2)));
-    window.app.saved(&name, Ok(()));
+    saving::saved(&mut window.app, &name, Ok(()));
     window.sees("saved ada-l.play: goal reached, 2 actions");
     window.keys(": save Bob");
     let asked = window.press(Key::plain(KeyCode::Enter));
@@ -688,7 +688,7 @@ fn a_solution_that_works_in_the_window_also_passes_as_a_hand_in() {
         window.press_until("PgDn", |it| matches!(it.app.simulation.page(), Some(Page::Task(_))));
         for statement in &whole.statements[task.solution.clone()] {
             window.line(statement_text(statement).trim_start_matches("solve: "));
-            window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
+            window.press_until("PgDn", |it| !it.app.ui.alarm.is_open());
         }
         let (text, _) = best_hand_in(&window.app.simulation, Some("Ada")).expect("there is a task");
         let exercise = Exercise::of(whole.clone()).expect("it has a goal");

@@ -13,7 +13,7 @@ fn an_answer_key_pressed_twice_counts_once() {
         let shown = window.app.simulation.page();
         window.keys(letter);
         assert_eq!(window.status_line(), "your answer is noted: n goes on", "{letter}");
-        assert!(window.app.simulation.page() == shown && window.app.ui.prompt.is_none());
+        assert!(window.app.simulation.page() == shown && !window.app.ui.prompt.is_open());
         window.press_until("PgUp", |it| it.is_at_question());
         // After going back, the first key press answers, however soon it comes.
         window.hold(letter, 1, 50);

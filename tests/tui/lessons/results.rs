@@ -44,12 +44,12 @@ fn select_row(window: &mut TestWindow) -> &mut TestWindow {
 
 fn course_text(window: &mut TestWindow) -> String {
     window.layout();
-    window.app.ui.preferences.course.progress.text()
+    window.app.preferences.course.progress.text()
 }
 
 fn with_course(text: &str) -> TestWindow {
     let mut window = TestWindow::of(3);
-    window.app.ui.preferences.course.progress = CourseProgress::read(text);
+    window.app.preferences.course.progress = CourseProgress::read(text);
     window
 }
 

@@ -5,6 +5,7 @@ use crate::support::shell::shell;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::write_session;
 use granary::session::{Simulation, reloading};
+use granary::tui::features::saving;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Key, KeyCode};
 
@@ -32,7 +33,7 @@ fn at_first_task(play: &str) -> TestWindow {
 fn grade(window: &mut TestWindow, exercise: &str) -> String {
     let request = window.keys("W Ada").press(Key::plain(KeyCode::Enter));
     let LoopRequest::Save { name, text, .. } = request else { panic!("{}", window.shown()) };
-    window.app.saved(&name, Ok(()));
+    saving::saved(&mut window.app, &name, Ok(()));
     let folder = Folder::with(&[("e.play", exercise.as_bytes()), (&name, text.as_bytes())]);
     let ran = shell(&folder, &format!("granary-tui {name} --at end --print"));
     assert_eq!(ran.code, 0, "{}{text}", ran.err);

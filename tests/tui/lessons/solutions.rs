@@ -14,9 +14,10 @@ const PATIENCE: usize = 300;
 fn ask_for_solution(window: &mut TestWindow) -> String {
     window.keys("PgDn PgDn");
     // A solution that violates an invariant raises alarms on its way.
-    window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
+    window.press_until("PgDn", |it| !it.app.ui.alarm.is_open());
     window.sees("One way to do it: press");
-    let (_, text) = window.app.ui.model.clone().expect("it is shown above the next text");
+    let text =
+        window.app.ui.lesson.model_solution().expect("it is shown above the next text").to_owned();
     text.strip_prefix("One way to do it: press\n").expect("the steps follow a heading").to_owned()
 }
 
@@ -24,7 +25,7 @@ fn ask_for_solution(window: &mut TestWindow) -> String {
 fn follow(window: &mut TestWindow, solution: &str) {
     let steps = solution.strip_suffix("\nand Enter at each alarm");
     let close_alarms = |window: &mut TestWindow| {
-        window.press_until("Enter", |it| steps.is_none() || it.app.ui.alarm.is_none());
+        window.press_until("Enter", |it| steps.is_none() || !it.app.ui.alarm.is_open());
     };
     for step in steps.unwrap_or(solution).lines() {
         let keys = &step.split(" (").next().unwrap_or(step).replace(" then ", " ");
@@ -32,7 +33,7 @@ fn follow(window: &mut TestWindow, solution: &str) {
             let mut guard = LoopGuard::new("the target tick");
             while window.view().now().0 < tick.parse().expect("a tick") {
                 guard.count();
-                assert!(window.app.ui.is_running);
+                assert!(window.app.ui.clock.is_running());
                 window.pass_ticks(1);
             }
             window.keys("space");
@@ -64,7 +65,7 @@ fn follow(window: &mut TestWindow, solution: &str) {
         }
     }
     for _ in 0..PATIENCE {
-        if window.app.ui.is_running {
+        if window.app.ui.clock.is_running() {
             window.pass_ticks(1);
             close_alarms(window);
         }

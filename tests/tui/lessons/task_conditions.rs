@@ -115,7 +115,7 @@ fn attempt(play: &str, statements: &str) -> (bool, String) {
             break;
         }
         window.line(statement);
-        assert!(window.app.ui.prompt.is_none(), "{play}: {statement}\n{}", window.shown());
+        assert!(!window.app.ui.prompt.is_open(), "{play}: {statement}\n{}", window.shown());
     }
     (is_done(&window), format!("{play}: {statements}\n{}", window.shown()))
 }

@@ -3,6 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use granary::session::TaskState;
+use granary::tui::features::saving;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Key, KeyCode};
 
@@ -243,7 +244,7 @@ fn a_solved_task_replaces_its_hint_with_how_to_hand_it_in() {
 fn saving_a_hand_in_that_claims_impossible_confirms_the_claim() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn 0 W Ada").press(Key::plain(KeyCode::Enter));
-    window.app.saved("ada.play", Ok(()));
+    saving::saved(&mut window.app, "ada.play", Ok(()));
     assert_eq!(window.status_line(), "saved ada.play: you say that it cannot be done");
 }
 
@@ -275,7 +276,7 @@ fn a_prompt_opens_only_if_the_task_allows_what_it_is_for() {
     ] {
         let mut window = first_task(name);
         window.keys(key);
-        assert_eq!(window.app.ui.prompt.is_some(), is_allowed, "{name} {key}");
+        assert_eq!(window.app.ui.prompt.is_open(), is_allowed, "{name} {key}");
         assert_eq!(window.shown().contains("is allowed here"), !is_allowed, "{}", window.shown());
     }
 }
@@ -293,7 +294,7 @@ fn the_prompt_for_groups_refuses_a_split_that_the_task_does_not_allow() {
         allow elect \"partition s1 | s2 s3\"\nsolve: elect s2\nsolve: flush\n";
     let mut window = TestWindow::playing(play);
     window.keys("PgDn p 12|3 Enter").sees("only this is allowed here");
-    assert!(window.app.ui.prompt.is_some());
+    assert!(window.app.ui.prompt.is_open());
 }
 
 #[test]

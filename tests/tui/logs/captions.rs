@@ -46,7 +46,7 @@ fn no_built_in_text_gives_a_row_two_captions_or_repeats_one() {
         let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
-            window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
+            window.keys(if window.app.ui.alarm.is_open() { "Enter" } else { "PgDn" });
             let bottom = window.layout().places[0].area.bottom();
             let shown = window.shown();
             let mut captions = Vec::new();

@@ -40,7 +40,7 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
     for (width, height) in [(40, 12), (60, 20), (80, 24), (100, 30), (120, 40), (190, 50)] {
         for (palette, is_ascii) in [(Palette::Dark, false), (Palette::Never, true)] {
             let mut window = repaired().sized(width, height);
-            window.app.ui.preferences.theme = Theme::new(palette, is_ascii);
+            window.app.preferences.theme = Theme::new(palette, is_ascii);
             for keys in ["", "V"] {
                 let shown = window.keys(keys).shown();
                 let table: Vec<_> = shown.lines().take(if height < 50 { 5 } else { 6 }).collect();

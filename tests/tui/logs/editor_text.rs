@@ -31,7 +31,7 @@ fn one_key_undoes_any_edit_and_another_redoes_it() {
         if keys.is_empty() {
             window.send(&Input::Paste("A: 1 1\nB: 2".to_owned()));
             // Only the paste itself says that it has replaced the rows.
-            window.app.ui.status = None;
+            window.app.ui.status.clear();
         }
         let edited = window.keys(keys).shown();
         assert_eq!(rows(&window.keys("Ctrl-Z").shown()), before, "{keys}");

@@ -17,7 +17,7 @@ fn equal_logs_have_equal_terms_and_a_command_fills_once_its_server_knows_of_the_
         for (width, height) in [(80, 24), (120, 30)] {
             let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(width, height);
             let theme = Theme::new(palette, false);
-            window.app.ui.preferences.theme = theme;
+            window.app.preferences.theme = theme;
             let [leader, follower] = ["1✓ x=5", "1  x=5"].map(|cell| window.position_of(cell));
             let is_filled = |window: &mut TestWindow, (column, row): (u16, u16)| {
                 let (cell, solid) = (&window.frame()[(column + 3, row)], theme.solid(Term(1)));
@@ -35,7 +35,7 @@ fn equal_logs_have_equal_terms_and_a_command_fills_once_its_server_knows_of_the_
 fn the_log_of_a_crashed_server_does_not_look_uncommitted() {
     for (palette, name) in Palette::ALL {
         let mut window = after(3, &format!("{ONLY_THE_LEADER_KNOWS}; crash s3"));
-        window.app.ui.preferences.theme = Theme::new(palette, false);
+        window.app.preferences.theme = Theme::new(palette, false);
         let (column, row) = window.position_of("1  x=5");
         let frame = window.frame();
         for x in [column, column + 3] {
@@ -50,7 +50,7 @@ fn a_crash_does_not_fill_an_uncommitted_command() {
         for (size, view) in [((80, 24), ""), ((200, 50), ""), ((120, 30), "V"), ((120, 30), "z")] {
             let mut window = after(3, "elect s1; settle; isolate s1; submit s1 city=Rome");
             window.size = size;
-            window.app.ui.preferences.theme = Theme::new(palette, false);
+            window.app.preferences.theme = Theme::new(palette, false);
             let [up, down] = [view, "x"].map(|keys| {
                 let position = window.keys(keys).position_of("city=Rome");
                 let cell = &window.frame()[position];

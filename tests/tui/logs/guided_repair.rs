@@ -42,7 +42,7 @@ fn follow_hints(window: &mut TestWindow, view: &str) -> String {
             None if after_heal.is_some() && shown.contains("J follow") => "J",
             None if shown.contains("J goes on") => "J",
             // Outside a conflict, the presenter view names no keys.
-            None if shown.contains("s tick") || window.app.ui.presents => "s",
+            None if shown.contains("s tick") || window.app.ui.display.presents() => "s",
             None => panic!("there is no hint:\n{shown}"),
         };
         window.keys(keys);

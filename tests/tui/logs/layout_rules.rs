@@ -4,6 +4,7 @@ use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{OWN_CONFLICT, after};
 use granary::rng::{Purpose, SeededRng};
+use granary::tui::state::Screen;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
@@ -66,7 +67,10 @@ impl Conflict {
         }
         // The key `z` would open the zoomed logs if the commands do not fit, and those are not this table.
         let (keys, shows_only_logs) = VIEWS[pick(0..=3) % 3];
-        window.keys(keys).app.ui.zoom = shows_only_logs;
+        window.keys(keys);
+        if shows_only_logs {
+            window.app.ui.display.set_screen(Screen::PresenterLogs);
+        }
         Self { window, positions: agreed + 1..=agreed + stale.len(), logs }
     }
 
@@ -203,7 +207,10 @@ fn every_index_from_the_conflict_on_is_shown_and_its_commands_come_first() {
             frame_width + conflict.width_of(&order[..=missing]) > room,
             "seed {seed}:\n{shown}"
         );
-        assert!(shown.contains("[z] full logs") || conflict.window.app.ui.presents, "{shown}");
+        assert!(
+            shown.contains("[z] full logs") || conflict.window.app.ui.display.presents(),
+            "{shown}"
+        );
     }
     assert!(whole_count * 4 >= seeds().count() * 3, "only {whole_count} conflicts fit");
 }

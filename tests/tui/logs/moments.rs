@@ -258,7 +258,7 @@ fn the_present_leader_uses_its_own_next_index_and_enter_continues_the_run() {
     let mut window = after(5, CONFLICT).sized(160, 60);
     window.keys("X").sees("s1 accepts prevLogIndex 2 deletes #3-5, appends #3-5").misses("rejects");
     window.keys("Right Down Enter").sees("J steps to the next message for s1");
-    assert!(!window.view().network().has_cuts() && window.app.ui.selected == NodeId(1));
+    assert!(!window.view().network().has_cuts() && window.app.ui.selection.server() == NodeId(1));
 }
 
 #[test]

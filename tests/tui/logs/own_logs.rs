@@ -163,7 +163,7 @@ fn a_long_search_leaves_the_keys_working_and_can_be_stopped() {
     paste(&mut window, HARD);
     window.press_and_step("Enter", 1).sees("computing the answers");
     window.press_and_step("2", 1);
-    assert!(window.app.has_work() && window.app.ui.selected == NodeId(2));
+    assert!(window.app.has_work() && window.app.ui.selection.server() == NodeId(2));
     window.press_and_step("Esc", 1).sees("Welcome");
     assert!(!window.app.has_work());
 }
@@ -200,7 +200,7 @@ fn impossible_presets_get_a_warning_in_the_window() {
 fn logs_that_were_only_entered_are_kept_for_the_next_start_and_stay_hidden() {
     let mut window = with_logs(SLIDE);
     window.keys("Tab");
-    window.app.simulation.saved_focus = window.app.ui.focus_words();
+    window.app.simulation.saved_focus = window.app.focus_words();
     let Some(FileChange::Whole(session)) = window.app.simulation.take_file_change() else {
         panic!("nothing is saved");
     };

@@ -37,7 +37,7 @@ fn enter_plays_the_repair_with_that_follower_selected() {
     window.keys("Right").sees("How does leader repair").sees("Ann rejects prevLogIndex 2");
     window.keys("Down Down Enter").sees("s2 = Bob");
     read_to_end(&mut window);
-    assert_eq!(window.app.ui.selected, NodeId(2));
+    assert_eq!(window.app.ui.selection.server(), NodeId(2));
     assert_eq!(logs(&window), "1 3 / 1 3 / 1 3");
     window.keys("X").sees("How does leader repair");
 }
@@ -78,8 +78,8 @@ fn each_key_of_a_clicker_reveals_one_answer_and_keeps_the_logs() {
 
 #[test]
 fn space_starts_the_clock_if_nothing_is_being_presented() {
-    assert!(with_logs(SLIDE).keys("space").app.ui.is_running);
-    assert!(!with_logs(SLIDE).keys("V space").app.ui.is_running);
+    assert!(with_logs(SLIDE).keys("space").app.ui.clock.is_running());
+    assert!(!with_logs(SLIDE).keys("V space").app.ui.clock.is_running());
 }
 
 #[test]

@@ -221,7 +221,7 @@ fn an_edited_table_shows_what_the_panes_show_after_enter() {
         let edits = ["space down", "space up", "space term=30", "space leader", "Ctrl-O"];
         let edit = edits[usize::try_from(rng.range(0..=4)).expect("it is small")];
         let editor = window.keys(edit).shown();
-        if !window.keys("Enter").app.view().is_typing() && window.app.ui.alarm.is_none() {
+        if !window.keys("Enter").app.view().is_typing() && !window.app.ui.alarm.is_open() {
             seen.extend(compare_tables(&editor, &mut window));
         }
     }

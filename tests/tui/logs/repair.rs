@@ -113,7 +113,7 @@ fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
         .keys("V")
         .sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2")
         .sees("no: 2, not 4");
-    window.keys("V").app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.keys("V").app.preferences.theme = Theme::new(Palette::Never, true);
     window.sees("!2<").sees("no: 2, not 4").sees("s1>s7: prevLogIndex 5").misses("»");
 }
 

@@ -30,10 +30,10 @@ fn palettes_change_no_text_and_ascii_mode_is_pure_ascii() {
         |window: &mut TestWindow| window.shown().lines().take(8).collect::<Vec<_>>().join("\n");
     let usual = table(&mut window);
     for (palette, name) in Palette::ALL {
-        window.app.ui.preferences.theme = Theme::new(palette, false);
+        window.app.preferences.theme = Theme::new(palette, false);
         assert_eq!(table(&mut window), usual, "{name}");
     }
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     assert!(table(&mut window).is_ascii(), "{}", window.shown());
 }
 
@@ -53,7 +53,7 @@ fn clusters_of_one_to_nine_have_a_row_per_server() {
 #[test]
 fn only_the_stale_leaders_entries_are_marked_as_conflicts() {
     let mut window = after(5, SAME_MOMENT).sized(200, 60);
-    window.app.ui.follows_newest = false;
+    window.app.ui.causes.set_follows_newest(false);
     let mut row = |name: &str| window.row(name).chars().skip(30).take(107).collect::<String>();
     assert!(!row("s1").contains('!') && !row("s3").contains('!'));
     assert_eq!(row("s5").matches('!').count(), 2, "{}", row("s5"));
@@ -113,11 +113,11 @@ fn a_leader_that_reaches_no_majority_is_marked() {
 fn the_cursor_moves_along_a_log_and_a_caption_describes_the_entry() {
     let mut window = after(5, "elect s1; settle; submit set x 1; submit set y 2; tick");
     window.keys("Right");
-    assert!(window.app.ui.on_entry);
+    assert!(window.app.ui.selection.is_on_entry());
     window.sees("#3 set y=2, term 1");
     window.keys("Enter").sees("entry #3 of s1").keys("Esc");
     window.keys("Left Left Left");
-    assert!(!window.app.ui.on_entry);
+    assert!(!window.app.ui.selection.is_on_entry());
     window.misses(", term 1:").sees("y=2 at s1");
 }
 

@@ -65,7 +65,7 @@ fn five_keys_add_an_entry_with_its_command_and_u_returns() {
         .sees("Not kept: messages in flight and nextIndex")
         .keys("Enter");
     assert_eq!(node(&window, 3).log().iter().last(), node(&window, 1).log().iter().last());
-    assert_eq!(window.app.ui.selected, NodeId(3));
+    assert_eq!(window.app.ui.selection.server(), NodeId(3));
     let mut after = state(&window);
     after[3].clone_from(&before[3]);
     assert_eq!(after, before);
@@ -231,7 +231,7 @@ fn exactly_the_servers_that_x_names_win_on_a_copy_of_the_cluster() {
             );
             counts[usize::from(wins)] += 1;
         }
-        if window.keys("1 Enter").app.ui.earlier_runs > 0 {
+        if window.keys("1 Enter").app.runs.earlier_count() > 0 {
             read_to_end(&mut window);
             assert_eq!(
                 window.view().leader().is_some(),
@@ -280,13 +280,13 @@ fn accepting_a_random_moment_unchanged_keeps_its_state() {
         assert_eq!(window.keys("Enter").view().last_event(), last_event, "seed {seed}");
         assert_eq!(state(window.keys("I Ctrl-O Enter")), before, "seed {seed}:\n{editor}");
         assert_eq!(
-            (window.view().now().0, window.app.ui.earlier_runs),
+            (window.view().now().0, window.app.runs.earlier_count()),
             (0, 1),
             "seed {seed}:\n{editor}"
         );
         assert_eq!(state(&restored(&window)), before, "seed {seed}");
         window.line("heal; restart all; resume all; tick 60");
-        assert!(window.app.ui.alarm.is_none(), "seed {seed}:\n{editor}\n{}", window.shown());
+        assert!(!window.app.ui.alarm.is_open(), "seed {seed}:\n{editor}\n{}", window.shown());
     }
 }
 
@@ -310,7 +310,7 @@ fn every_answer_about_a_moment_can_be_played() {
     window.keys("X 3 Home");
     let mut plays = 0;
     for _ in 0..14 {
-        if window.keys("Enter").app.ui.earlier_runs > 0 {
+        if window.keys("Enter").app.runs.earlier_count() > 0 {
             read_to_end(&mut window);
             window.keys("X");
             plays += 1;

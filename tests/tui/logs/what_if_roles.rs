@@ -35,7 +35,7 @@ fn a_candidate_asks_again_and_wins_with_a_typed_vote() {
         assert_eq!(roles(&restored(&window)), roles(&window));
         window.press_until("s", |window| window.view().leader().is_some());
         assert_eq!((window.leader(), node(&window, 3).hard_state().term.0), (NodeId(3), 1));
-        assert!(window.app.ui.alarm.is_none(), "{}", window.shown());
+        assert!(!window.app.ui.alarm.is_open(), "{}", window.shown());
     }
 }
 
@@ -48,7 +48,7 @@ fn both_leaders_stay_when_a_log_is_shortened() {
     assert_eq!(state(&restored(&window)), state(&window));
     window.line("heal; tick 30");
     assert_eq!(node(&window, 2).role(), Some(Role::Follower));
-    assert!(window.app.ui.alarm.is_none(), "{}", window.shown());
+    assert!(!window.app.ui.alarm.is_open(), "{}", window.shown());
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn crashes_and_cuts_alone_continue_the_same_run() {
 fn a_server_that_is_down_can_be_started_in_the_same_run() {
     let mut window = after(3, "elect s1; settle; crash s2");
     window.keys("2 I up Enter");
-    assert!(node(&window, 2).is_up() && window.app.ui.earlier_runs == 0);
+    assert!(node(&window, 2).is_up() && window.app.runs.earlier_count() == 0);
 }
 
 #[test]
@@ -438,7 +438,7 @@ fn a_small_edit_keeps_every_role_that_is_still_possible_and_starts_what_it_showe
         if is_possible {
             window.keys("X").misses("cannot occur").keys("Esc");
             window.line("heal; restart all; resume all; tick 40");
-            assert!(window.app.ui.alarm.is_none(), "seed {seed}:\n{editor}\n{}", window.shown());
+            assert!(!window.app.ui.alarm.is_open(), "seed {seed}:\n{editor}\n{}", window.shown());
             counts[0] += usize::from(kept.contains(&Some("candidate")));
             counts[1] += usize::from(kept.iter().filter(|it| **it == Some("leader")).count() > 1);
             counts[2] += usize::from(editor.contains('→'));

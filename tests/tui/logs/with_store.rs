@@ -3,7 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::tui::store::band::band;
-use granary::tui::state::Pane;
+use granary::tui::state::{Pane, Screen};
 use granary::tui::view_model::store_keys::Keys;
 
 const SIZES: [(u16, u16); 5] = [(80, 24), (100, 30), (120, 30), (120, 40), (200, 45)];
@@ -233,8 +233,7 @@ fn showing_only_the_logs_is_independent_of_the_zoom() {
     let mut window = diverged(3);
     window.keys("z V").sees("s2 leads term 2").keys("z").misses("s2 leads").sees("city=oslo");
     window.keys("Esc").sees("s2 leads term 2").keys("z V").sees("─ Servers ─");
-    window.app.ui.presents = true;
-    window.app.ui.zoom = true;
+    window.app.ui.display.set_screen(Screen::PresenterLogs);
     window.misses("s2 leads").sees("city=oslo");
 }
 

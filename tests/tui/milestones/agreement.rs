@@ -108,7 +108,7 @@ fn check_why(window: &mut TestWindow, bold: &str) -> bool {
     let (layout, frame) = (window.layout(), window.frame());
     let why = layout.places.iter().find(|it| it.pane == Pane::Why);
     let area = why.expect("the Why pane is shown").inner();
-    let highlight = window.app.ui.preferences.theme.row().bg;
+    let highlight = window.app.preferences.theme.row().bg;
     let cells = area.positions().map(|it| &frame[it]).filter(|it| Some(it.bg) == highlight);
     let row: String = cells.map(ratatui::buffer::Cell::symbol).collect();
     let shown = window.shown();

@@ -61,17 +61,18 @@ fn advised_keys(status: &str) -> Vec<String> {
 
 /// Presses the keys, and demands that they move the run, start the clock, zoom, or ask for more.
 fn check_effect(window: &mut TestWindow, keys: &str, done: &[String]) {
-    let state = |it: &TestWindow| (it.app.simulation.history().here(), it.app.ui.is_running);
+    let state =
+        |it: &TestWindow| (it.app.simulation.history().here(), it.app.ui.clock.is_running());
     let up_count = |it: &TestWindow| it.view().nodes().filter(|node| node.is_up()).count();
     let (before, were_up, shown) = (state(window), up_count(window), window.shown());
     let is_damaged = |it: &TestWindow| it.view().nodes().filter(|it| it.damage().is_some()).count();
     let were_damaged = is_damaged(window);
     window.keys(keys);
-    let asks = window.app.ui.prompt.is_some() || window.shown().contains("hear next?");
+    let asks = window.app.ui.prompt.is_open() || window.shown().contains("hear next?");
     let has_effect = if keys.ends_with('r') {
         up_count(window) > were_up || is_damaged(window) > were_damaged
     } else {
-        asks || window.app.ui.zoom || state(window) != before
+        asks || window.app.ui.display.is_zoomed() || state(window) != before
     };
     assert!(has_effect, "{done:?}: `{keys}` says `{}` on\n{shown}", window.status_line());
     if asks {
@@ -131,7 +132,7 @@ fn every_offered_or_advised_key_does_something_in_random_runs() {
         for _ in 0..12 {
             done.push(act_at_random(&mut window, &ACTIONS, &mut rng));
             for _ in 0..6 {
-                window.app.ui.status = None;
+                window.app.ui.status.clear();
                 let mut keys = offers(&mut window);
                 let is_dead_end = !keys.iter().any(|it| it == "n");
                 if rng.percent(if is_dead_end { 50 } else { 15 }) {

@@ -74,10 +74,10 @@ fn a_replay_stays_at_its_last_page_and_can_be_carried_on() {
 #[test]
 fn an_alarm_is_a_milestone() {
     let mut window = after(3, "break one-vote-per-term; elect s1; elect s2");
-    window.press_until("n", |it| it.app.ui.alarm.is_some());
+    window.press_until("n", |it| it.app.ui.alarm.is_open());
     let moment = window.view().trace_hash();
     let mut replay = replay_of(window.keys("n s s"));
-    replay.press_until("n", |it| it.app.ui.alarm.is_some());
+    replay.press_until("n", |it| it.app.ui.alarm.is_open());
     assert_eq!(replay.view().trace_hash(), moment);
 }
 

@@ -26,7 +26,7 @@ const BEFORE_REPAIR: &str = "elect s1; tick 6; split 12|345; submit s1 exam=mond
 
 /// The caption of the current milestone, in one line.
 pub(super) fn caption(window: &mut TestWindow) -> String {
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     window.layout();
     let text = screen_reader_text(&window.app.view());
     let lines =

@@ -36,7 +36,7 @@ fn a_repair_that_has_flashed_by_can_be_seen_again() {
     window.sees("nextIndex").sees("never committed");
     window.keys("PgUp").sees("reject").sees("nextIndex for s1");
     window.keys("2").sees("nextIndex for s2");
-    assert!(!window.app.ui.is_running);
+    assert!(!window.app.ui.clock.is_running());
 }
 
 #[test]

@@ -86,10 +86,10 @@ fn a_single_message_points_at_its_receiver_on_every_link() {
                     SIZES.iter().flat_map(|size| [(*size, false), (*size, true)])
                 {
                     window.size = size;
-                    window.app.ui.preferences.theme = Theme::new(Palette::Never, is_ascii);
+                    window.app.preferences.theme = Theme::new(Palette::Never, is_ascii);
                     assert_eq!(targets(&mut window), [to], "s{from}->s{to}\n{}", window.shown());
                 }
-                window.line("tick 2").app.ui.status = None;
+                window.line("tick 2").app.ui.status.clear();
             }
         }
     }
@@ -112,7 +112,7 @@ fn every_request_and_every_reply_of_an_election_points_at_its_receiver() {
                     window.size = size;
                     assert_eq!(targets(&mut window), receivers(&window), "\n{}", window.shown());
                 }
-                window.line("tick").app.ui.status = None;
+                window.line("tick").app.ui.status.clear();
             }
         }
     }

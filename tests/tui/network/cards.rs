@@ -75,7 +75,7 @@ fn all_bars_share_one_scale_and_have_their_numbers() {
     for (servers, size) in (3..=9).flat_map(|servers| SIZES.map(|size| (servers, size))) {
         for is_ascii in [false, true] {
             let mut window = after(servers, "set election 20..60; tick 7").sized(size.0, size.1);
-            window.app.ui.preferences.theme = Theme::new(Palette::Never, is_ascii);
+            window.app.preferences.theme = Theme::new(Palette::Never, is_ascii);
             let cards = cards(&mut window);
             let mut bars = Vec::new();
             for (card, node) in cards.iter().zip(window.view().nodes()) {
@@ -107,7 +107,7 @@ fn a_card_has_brackets_wherever_it_has_no_background() {
         (Palette::Dark, true, true),
     ] {
         let mut window = TestWindow::of(5).sized(120, 30);
-        window.app.ui.preferences.theme = Theme::new(palette, is_ascii);
+        window.app.preferences.theme = Theme::new(palette, is_ascii);
         assert_eq!(window.shown().contains("[follower  ]"), has_brackets, "{palette:?}");
         if !has_brackets {
             let (column, row) = window.position_of("● s1");

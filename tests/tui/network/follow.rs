@@ -138,9 +138,9 @@ fn during_a_repair_now_offers_it() {
 #[test]
 fn beside_a_selected_message_the_footer_names_the_server_to_follow() {
     let mut window = TestWindow::of(5).sized(120, 30);
-    window.keys("I 1133/1133/12222 Enter Esc 1 t s s Tab").app.ui.status = None;
+    window.keys("I 1133/1133/12222 Enter Esc 1 t s s Tab").app.ui.status.clear();
     window.sees("3 then J follow s3").click_on("3 then J follow s3");
-    assert_eq!(window.app.ui.selected.0, 3);
+    assert_eq!(window.app.ui.selection.server().0, 3);
 }
 
 #[test]

@@ -112,7 +112,7 @@ fn no_label_touches_the_side_of_a_card() {
                 after(servers, "set delay 1..3; elect s1 s2").sized(width, height).without_colors();
             for step in 0..40 {
                 window.line(if step % 4 == 3 { "submit s1 Town=Ulm" } else { "tick" });
-                window.app.ui.status = None;
+                window.app.ui.status.clear();
                 let picture: Vec<_> = network_lines(&mut window).join("\n").chars().collect();
                 assert_eq!(cards(&mut window).len() as u64, servers);
                 let touches = picture.windows(2).any(|pair| {

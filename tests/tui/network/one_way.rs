@@ -260,9 +260,9 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
             let shown = window.shown();
             // A wall has crosses only without colours.
             let colourless = Theme::new(Palette::Never, false);
-            let theme = std::mem::replace(&mut window.app.ui.preferences.theme, colourless);
+            let theme = std::mem::replace(&mut window.app.preferences.theme, colourless);
             assert_eq!(count_in_network(&mut window, '╳') > 0, is_broken, "{shown}");
-            window.app.ui.preferences.theme = theme;
+            window.app.preferences.theme = theme;
             if !is_broken && !links.held.is_empty() {
                 assert!(count_in_network(&mut window, '‖') > 0, "{shown}");
             }

@@ -1,15 +1,14 @@
 //! The regions of Network, found by flood-filling the drawn cells: one per group, with that group's servers and messages.
 
 use crate::support::card_reader::{Card, cards_in};
+use crate::support::window::blank_app;
 use crate::support::window::frame_text::{blank, text};
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::after;
 use granary::cluster::Setup;
 use granary::session::Simulation;
 use granary::tui::cluster_panes::network;
-use granary::tui::state::Ui;
 use granary::tui::toolkit::theme::{Palette, Theme};
-use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -74,10 +73,10 @@ pub fn is_line(cell: char) -> bool {
 
 impl Picture {
     pub fn of(simulation: &Simulation, (width, height): (u16, u16), is_ascii: bool) -> Self {
-        let mut ui = Ui::default();
-        ui.preferences.theme = Theme::new(Palette::Never, is_ascii);
+        let mut app = blank_app();
+        app.preferences.theme = Theme::new(Palette::Never, is_ascii);
         let mut buffer = blank(Rect::new(0, 0, width, height));
-        (network::PANE.draw)(&View::of(simulation, &ui), buffer.area, &mut buffer);
+        (network::PANE.draw)(&app.view_of(simulation), buffer.area, &mut buffer);
         let cells = buffer.content.iter().filter_map(|cell| cell.symbol().chars().next()).collect();
         Self { buffer, cells, server_count: simulation.view().node_count() }
     }

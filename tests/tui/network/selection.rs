@@ -20,7 +20,7 @@ fn esc_leaves_the_list_before_it_closes_a_page() {
     for keys in ["d", "> >"] {
         let mut window = TestWindow::playing("elect s1\nnote \"Look.\"\ntick\nnote \"End.\"");
         window.keys("n").keys(keys).sees("s1▸s2").keys("Esc").misses("s1▸s2");
-        assert!(!window.app.ui.text.is_closed);
+        assert!(!window.app.ui.lesson.is_closed());
         window.keys("Esc").misses("s1▸s2");
     }
 }
@@ -30,11 +30,11 @@ fn the_cursor_stays_on_its_message_when_the_list_is_reordered() {
     for servers in [4, 5, 9] {
         for keys in ["> > > s s b u U", "o o", "D > D", "e E", "> e e"] {
             let mut window = after(servers, "elect s1");
-            let selected = window.keys("Tab Down").app.selected_message();
+            let selected = window.keys("Tab Down").selected_message();
             for key in keys.split(' ') {
-                assert_eq!(window.keys(key).app.selected_message(), selected, "{key} of {keys}");
+                assert_eq!(window.keys(key).selected_message(), selected, "{key} of {keys}");
             }
-            assert_eq!(window.line("drop s1->s2 all").app.selected_message(), selected);
+            assert_eq!(window.line("drop s1->s2 all").selected_message(), selected);
             let number = selected.expect("a message is selected").to_string();
             window.sees(&format!("▌{number:<5} s1▸s3"));
         }
@@ -79,7 +79,7 @@ fn only_the_card_of_the_selected_server_is_marked() {
     for (width, height) in SIZES.into_iter().chain([(60, 20)]) {
         for (servers, (palette, mark)) in (2..=9).flat_map(|it| themes.map(|theme| (it, theme))) {
             let mut window = after(servers, "elect s1; settle; crash s2").sized(width, height);
-            window.app.ui.preferences.theme = Theme::new(palette, mark == '>');
+            window.app.preferences.theme = Theme::new(palette, mark == '>');
             for server in (1..=servers).map(|number| number.to_string()) {
                 let picture = network_lines(window.keys(&server)).join("\n");
                 // The mark is followed by the role's symbol and the name.

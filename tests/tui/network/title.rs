@@ -25,7 +25,7 @@ fn during_a_demonstration_it_changes_only_with_a_fault() {
         let mut titles = Vec::new();
         demonstrate(&mut TestWindow::of(5).sized(width, height), |window| {
             // The prompt for a split previews it.
-            if window.app.ui.prompt.is_none() {
+            if !window.app.ui.prompt.is_open() {
                 titles.push((window.view().network().has_cuts(), title(window)));
             }
         });

@@ -79,7 +79,7 @@ fn a_vote_of_an_earlier_term_does_not_seem_to_count() {
 #[test]
 fn in_ascii_a_tally_is_words() {
     let mut window = after(5, SPLIT_VOTE);
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     let cards = cards(&mut window);
     for (slot, text) in [(0, "2 votes"), (1, "voted s3"), (4, "1 vote")] {
         assert!(cards[slot].text().contains(text), "{}", window.shown());

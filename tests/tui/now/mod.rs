@@ -36,7 +36,7 @@ fn follow(window: &mut TestWindow) -> String {
         if let Some(key) = keys.last() {
             taken.push_str(key);
             window.keys(&keys.join(" "));
-            if window.app.ui.prompt.is_some() {
+            if window.app.ui.prompt.is_open() {
                 window.keys("Enter");
             }
             let status = window.status_line();

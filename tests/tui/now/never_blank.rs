@@ -88,7 +88,7 @@ fn now_is_never_blank_in_random_runs() {
                         ),
                         ("a transfer", line.contains("is handing")),
                         ("a deletion", line.contains(" deleted ")),
-                        ("a running clock", window.app.ui.is_running),
+                        ("a running clock", window.app.ui.clock.is_running()),
                     ] {
                         *counts.entry(case).or_default() += usize::from(applies);
                     }
@@ -97,7 +97,7 @@ fn now_is_never_blank_in_random_runs() {
                 done.push(keys.to_owned());
                 if keys == "V" {
                     check_projector(&mut window, &done);
-                } else if window.keys(keys).app.ui.is_running {
+                } else if window.keys(keys).app.ui.clock.is_running() {
                     window.pass_ticks(1);
                 }
             }
@@ -109,7 +109,7 @@ fn now_is_never_blank_in_random_runs() {
 /// The projector has a milestone's caption in place of Now.
 fn check_projector(window: &mut TestWindow, done: &[String]) {
     let before = window.app.simulation.history().here();
-    if !window.keys("V").app.ui.presents {
+    if !window.keys("V").app.ui.display.presents() {
         return;
     }
     if window.keys("n").app.simulation.history().here() != before {

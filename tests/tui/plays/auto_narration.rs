@@ -8,6 +8,7 @@ use granary::session::saved::saving::saved_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::story::auto_narration::is_saved_run;
 use granary::session::{At, Simulation};
+use granary::tui::features::saving;
 
 /// Runs `lines`, saves the run and reopens it. Also returns the original's final trace hash.
 fn saved(lines: &str) -> (TestWindow, u64) {
@@ -69,7 +70,7 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
     window.keys("space");
     for _ in 0..200 {
         window.pass_ticks(1);
-        if !window.app.ui.is_running {
+        if !window.app.ui.clock.is_running() {
             break;
         }
     }
@@ -95,7 +96,7 @@ fn the_narration_includes_notes_and_alarms() {
     for _ in 0..20 {
         window.keys("PgDn");
         seen.0 |= window.reading_column().contains("Watch s3.");
-        seen.1 |= window.app.ui.alarm.is_some();
+        seen.1 |= window.app.ui.alarm.is_open();
         if window.reading_column().contains("where the run ended") {
             break;
         }
@@ -204,7 +205,7 @@ fn a_saved_play_keeps_its_chapters_and_stores() {
 fn a_student_who_saves_before_the_task_is_told_that_this_is_no_hand_in() {
     let mut window =
         TestWindow::playing("cluster 3\ntick\ngoal leader s3 \"Make s3 lead.\"\nallow elect\n");
-    window.keys("t").app.saved("mine.play", Ok(()));
+    saving::saved(&mut window.keys("t").app, "mine.play", Ok(()));
     window
         .sees("saved mine.play, but it is not a hand-in: press n to reach the task")
         .keys("n n")

@@ -147,7 +147,7 @@ fn every_entry_that_a_built_in_text_points_at_is_on_the_screen() {
         let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
-            window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
+            window.keys(if window.app.ui.alarm.is_open() { "Enter" } else { "PgDn" });
             let simulation = &window.app.simulation;
             let Some(Page::Text(index) | Page::Question(index)) = simulation.page() else {
                 continue;

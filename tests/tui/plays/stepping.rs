@@ -165,12 +165,12 @@ fn the_list_opens_lessons_and_plays_and_keeps_the_previous_run() {
 fn a_failed_expectation_stops_the_clock_and_is_shown_as_an_alarm() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     window.keys(". . . . . Esc space");
-    assert!(window.app.ui.is_running);
+    assert!(window.app.ui.clock.is_running());
     window.keys(".");
-    let answer = window.app.ui.status.clone().expect("it is said");
+    let answer = window.app.ui.status.line().cloned().expect("it is said");
     assert!(answer.is_alarm);
     assert!(answer.text.starts_with("expect s2 term=7: "), "{}", answer.text);
-    assert!(!window.app.ui.is_running);
+    assert!(!window.app.ui.clock.is_running());
     let start: String = answer.text.chars().take(30).collect();
     window.sees(&start);
     for size in [(60, 20), (120, 40), (200, 60)] {
@@ -186,7 +186,7 @@ fn a_play_announces_its_end_and_can_start_over() {
     window.keys(". . . . . . . .");
     assert_eq!(window.status_line(), "this is the end of the play: R goes back, L lists more");
     window.keys("R").sees("started again from the beginning");
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     // Only the footer differs: it offers u to return to the previous run.
     let without_keys =
         |shown: &str| shown.trim_end().rsplit_once('\n').map(|(lines, _)| lines.to_owned());
@@ -213,7 +213,7 @@ fn every_shipped_play_holds_in_the_window() {
         while window.app.simulation.narrator().next_statement().is_some() {
             guard.count();
             window.keys(".");
-            let failed = window.app.ui.status.as_ref().is_some_and(|answer| answer.is_alarm);
+            let failed = window.app.ui.status.line().is_some_and(|answer| answer.is_alarm);
             assert!(!failed, "{}: {}", play.name, window.status_line());
             window.shown();
         }

@@ -3,6 +3,7 @@
 use crate::support::window::TestWindow;
 use granary::session::saved::saving::saved_text;
 use granary::session::{Page, Simulation, all_shipped};
+use granary::tui::features::presenter;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (190, 50)];
 
@@ -103,26 +104,26 @@ fn space_goes_through_the_texts_of_a_play_and_never_starts_the_clock() {
             }
             // Selecting a server takes the focus from the text.
             assert_eq!(by_space.keys("2 space").shown(), by_clicker.keys("2 PgDn").shown());
-            assert!(!by_space.app.ui.is_running, "{name}");
+            assert!(!by_space.app.ui.clock.is_running(), "{name}");
         }
     }
 }
 
 #[test]
 fn space_runs_the_clock_in_a_task_on_a_detour_and_in_a_saved_run() {
-    let is_running_after = |keys| TestWindow::playing(LESSON).keys(keys).app.ui.is_running;
+    let is_running_after = |keys| TestWindow::playing(LESSON).keys(keys).app.ui.clock.is_running();
     assert!(!is_running_after("n space"));
     assert!(is_running_after("n n b n space"), "in the task");
     assert!(is_running_after("n Esc space"), "with the text closed");
 
     let mut window = TestWindow::playing(LESSON);
     window.keys("n").sees("s tick").misses("space run").keys("s").sees("space to run the clock");
-    assert!(window.keys("space").app.ui.is_running);
+    assert!(window.keys("space").app.ui.clock.is_running());
     window.keys("n").sees("First text.");
 
     let mut window = TestWindow::at(saved_run());
     window.finish_work();
-    assert!(window.keys("space").app.ui.is_running);
+    assert!(window.keys("space").app.ui.clock.is_running());
 }
 
 #[test]
@@ -189,13 +190,13 @@ fn right_and_left_turn_the_pages_unless_they_have_another_job() {
     window.sees("Who leads next").keys("Enter").sees("It was s1.");
     assert_eq!(window.app.simulation.quiz().guess_at(2), Some(1));
     window.keys("2 Right").sees("It was s1.");
-    assert!(window.app.ui.on_entry);
+    assert!(window.app.ui.selection.is_on_entry());
 }
 
 #[test]
 fn the_arrows_alone_go_through_the_lecture_and_back() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     let has_ended =
         (0..400).any(|_| window.keys("Right").status_line().contains("end of the lecture"));
     assert!(has_ended, "{}", window.shown());

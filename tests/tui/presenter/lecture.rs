@@ -5,6 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::session::saved::journal::whole_text;
 use granary::session::{Page, Simulation};
+use granary::tui::features::presenter;
 
 const LECTURE: &str = "title \"A lecture\"
 chapter 0 \"One\"
@@ -34,7 +35,7 @@ fn go_to(words: &str, window: &mut TestWindow) {
 #[test]
 fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
     let mut window = TestWindow::playing(LECTURE);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.sees("Enlarge the terminal's font").misses("minute").keys("PgDn");
     window.sees("first").misses("min, plan").line("plan").sees("1 of 4  0 min, plan 0-5");
     window.app.now += 6 * MINUTE;
@@ -57,7 +58,7 @@ fn the_audience_sees_only_decisive_events_between_texts() {
     let play =
         "title \"A way\"\nchapter 0 \"One\"\nnote \"first\"\nelect s1\nsettle\nnote \"second\"\n";
     let mut window = TestWindow::playing(play);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.keys("PgDn").sees("first").press_and_step("PgDn", 8).sees("votes for s1 in term 1");
     // The next text gives the reasons.
     window.misses("enters term 1").misses("because").finish_work();
@@ -68,7 +69,7 @@ fn the_audience_sees_only_decisive_events_between_texts() {
 fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() {
     let play = "chapter 0 \"One\"\nnote \"first\"\nelect s1\nflush\nnote \"second\"\nelect s2\nflush\nnote \"third\"\n";
     let mut window = TestWindow::playing(play);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     let mut live = LiveWindow::of(window.app);
     for (text, least) in [("first", 0), ("second", 2), ("third", 2)] {
         let begin = live.run_for(MINUTE / 3).now();
@@ -89,7 +90,7 @@ fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
     let play = "title \"A vote\"\nchapter 0 \"One\"\n\
         ask \"Who?\" | \"s1\" \"It is down.\" | *\"s2\" | \"s3\" \"It is slow.\"\nanswer \"It was s2.\"\n";
     let mut window = TestWindow::playing(play);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     // Pressing the letter of the most popular answer shows its reply at once.
     window.keys("PgDn").sees("Who?").misses("It is").keys("c").sees("Who?").sees("It is slow.");
     window.misses("It was s2.").keys("PgDn").sees("Who?").sees("B  ✓ It was s2.");
@@ -100,7 +101,7 @@ fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
 #[test]
 fn after_each_question_of_the_lecture_all_answers_fit() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     let mut answers = 0;
     let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.narrator().next_statement().is_some() {
@@ -129,10 +130,10 @@ fn after_each_question_of_the_lecture_all_answers_fit() {
 #[test]
 fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     go_to("s3 sends heartbeats", &mut window);
     window.keys("x").sees("s3  ✗ DOWN").sees("clock running");
-    assert!(window.app.ui.is_running, "nobody has to start the clock");
+    assert!(window.app.ui.clock.is_running(), "nobody has to start the clock");
     window.keys("PgDn").sees("s1 is up again");
     go_to("A client writes x=3", &mut window);
     // `d` selects the newest message with an entry, and then drops it; PgDn returns to the lecture.
@@ -155,7 +156,7 @@ fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
 #[test]
 fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     go_to("(b) s1 crashes", &mut window);
     window.sees("▏2  x=2").sees("▏3  x=3").misses("!2").misses("▸");
 }
@@ -163,7 +164,7 @@ fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
 #[test]
 fn the_audience_sees_the_value_of_x_on_each_server() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     let values = |window: &mut TestWindow| {
         let shown = window.shown();
         let rows = shown.lines().skip(2).take(6);
@@ -185,15 +186,15 @@ fn the_audience_sees_the_value_of_x_on_each_server() {
 #[test]
 fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.keys("PgDn").app.now += 17 * MINUTE;
     let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
-        window.keys("PgDn").app.ui.status = None;
+        window.keys("PgDn").app.ui.status.clear();
         let shown = window.shown();
         let mut simulation = window.app.simulation.clone();
-        simulation.saved_focus = window.app.ui.focus_words();
+        simulation.saved_focus = window.app.focus_words();
         let mut again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
         assert_eq!(again.finish_opening(), Ok(()), "{shown}");
         let mut again = TestWindow::at(again);
@@ -206,10 +207,10 @@ fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
 #[test]
 fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
     let mut window = TestWindow::playing(LECTURE);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.line("plan").keys("PgDn PgDn").app.now += 7 * MINUTE;
     let mut simulation = window.sees("plan 5-9").app.simulation.clone();
-    simulation.saved_focus = window.app.ui.focus_words();
+    simulation.saved_focus = window.app.focus_words();
     let again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
     let mut window = TestWindow::playing("cluster 3");
     window.app.now = 60 * MINUTE;
@@ -221,7 +222,7 @@ fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
 #[test]
 fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
     let mut window = TestWindow::playing(LECTURE);
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.line("plan").keys("PgDn").app.now += 3 * MINUTE;
     window.sees("3 min, plan 0-5").line("open figure-8").misses("3 min");
     window.app.now += MINUTE;
@@ -231,7 +232,7 @@ fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
 #[test]
 fn the_texts_of_the_lecture_leave_the_last_column_free() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     let below = u16::try_from(window.view().node_count()).expect("there are few") + 4;
     let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.narrator().next_statement().is_some() {
@@ -246,7 +247,7 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
 fn a_detour_explains_that_the_lecture_omits_no_ops() {
     for text in ["All commands go to", "s3's timer ran out", "and yet s1"] {
         let mut window = TestWindow::shipped("lecture");
-        window.app.present_lecture();
+        presenter::present_lecture(&mut window.app);
         go_to(text, &mut window);
         window.keys("x").pass_ticks(60);
         let read = window.keys("V").reading_column().replace("▌ ", "");
@@ -258,7 +259,7 @@ fn a_detour_explains_that_the_lecture_omits_no_ops() {
 #[test]
 fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     go_to("and yet s1", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass_ticks(60);
     window.sees("s5 leads").sees("x=2 is lost");
@@ -276,7 +277,7 @@ fn a_candidate_whose_vote_is_not_yet_on_disk_is_shown_as_saving_it() {
 #[test]
 fn every_write_that_a_crash_loses_is_named() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     go_to("Nothing. s3 can append", &mut window);
     window.keys("x").pass_ticks(60);
     window.sees("x=4, y=4 and z=4 are lost");
@@ -285,7 +286,7 @@ fn every_write_that_a_crash_loses_is_named() {
 #[test]
 fn the_first_line_of_the_lecture_is_never_cut() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     go_to("Nothing. s3 can append", &mut window);
     let mut has_both = false;
     for _ in 0..200 {
@@ -300,14 +301,14 @@ fn the_first_line_of_the_lecture_is_never_cut() {
 #[test]
 fn the_audience_sees_the_title_and_the_chapter() {
     let mut window = TestWindow::playing(&LECTURE.replacen('\n', "\nabout \"Raft.\"\n", 1));
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.sees("A lecture").keys("PgDn").sees("A lecture: One").keys("PgDn").sees(": Two");
 }
 
 #[test]
 fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
     window.keys("x").pass_ticks(2);
     window.sees("clock running").sees("s3 crashed before entry 3 was on its");

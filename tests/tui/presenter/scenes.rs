@@ -1,10 +1,9 @@
 //! The presenter view gives its space to the ring for an election, and to two logs for a repair.
 
-use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use crate::support::window::{TestWindow, blank_app};
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
-use granary::tui::state::Ui;
 use std::collections::BTreeSet;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 30), (200, 50)];
@@ -176,8 +175,8 @@ fn the_clock_restores_the_overview_unless_the_user_has_chosen_a_scene() {
     window.keys("space").pass_ticks(40);
     assert_eq!(scene(&mut window), Scene::Election);
 
-    let mut restored = Ui::default();
-    restored.restore_focus(&window.app.ui.focus_words(), 0);
+    let mut restored = blank_app();
+    restored.restore_focus(&window.app.focus_words());
     assert!(restored.focus_words().contains("scene=election"));
 
     assert_eq!(scene(window.keys("space v")), Scene::Repair);
@@ -369,8 +368,8 @@ fn a_question_neither_hides_nor_derails_a_repair() {
     window.keys("V 1").press_until("J", |window| window.shown().contains("success false"));
     assert_eq!(scene(window.keys("m Enter x s s")), Scene::Repair);
     window.sees("quiz=never").keys("Y 2 x s s s Y");
-    assert_eq!(window.app.ui.selected.0, 1);
-    assert!(window.app.ui.focus_words().contains(" marked=s1 "));
+    assert_eq!(window.app.ui.selection.server().0, 1);
+    assert!(window.app.focus_words().contains(" marked=s1 "));
     window.press_until("J", |window| window.shown().contains("s1 deletes"));
 }
 

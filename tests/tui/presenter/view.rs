@@ -1,11 +1,11 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
 use crate::support::loops::LoopGuard;
-use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use crate::support::window::{TestWindow, blank_app};
 use granary::play::pointing::without_pointing;
 use granary::session::{LESSONS, Page};
-use granary::tui::state::Ui;
+use granary::tui::features::presenter;
 use std::collections::BTreeSet;
 
 /// The text beside the network, or beside the stores, in one line.
@@ -24,7 +24,7 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
     while window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         window.keys("PgDn").misses("PgDn").misses("─ Servers");
-        window.app.ui.status = None;
+        window.app.ui.status.clear();
         let (shown, page) = (window.shown(), window.app.simulation.page());
         let lines: Vec<_> = shown.lines().collect();
         for (server, line) in (1..).zip(&lines[3..8]) {
@@ -68,14 +68,14 @@ fn the_presenter_view_suggests_a_larger_font_once_and_hides_the_keys() {
 #[test]
 fn the_first_screen_of_a_lecture_says_how_to_go_on() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.sees("n: next").keys("PgDn").misses("PgDn");
 }
 
 #[test]
 fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     let mut window = TestWindow::shipped("lecture");
-    window.app.present_lecture();
+    presenter::present_lecture(&mut window.app);
     window.press_until("PgDn", |it| {
         it.app.simulation.page_text().is_some_and(|text| text.contains("One of the four"))
     });
@@ -130,9 +130,9 @@ fn a_question_has_its_answers_beside_the_network() {
 #[test]
 fn a_resumed_run_keeps_the_presenter_view() {
     let mut window = after(5, "tick");
-    let mut other = Ui::default();
-    other.restore_focus(&window.keys("V").app.ui.focus_words(), 0);
-    assert!(other.presents);
+    let mut other = blank_app();
+    other.restore_focus(&window.keys("V").app.focus_words());
+    assert!(other.ui.display.presents());
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn a_small_window_shows_the_last_reply_in_full() {
         let Some(question) = simulation.quiz().question_answered_by(place) else { continue };
         break question.choices.iter().filter_map(|one| one.reply.clone()).collect::<Vec<_>>();
     };
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     let begin = format!("A  ✓ {}", &window.app.simulation.page_text().expect("an answer")[..12]);
     // The letter of the right answer is indented by one column.
     let column = usize::from(window.position_of(&begin).0) - 1;
@@ -191,7 +191,7 @@ fn a_resumed_run_shows_the_store_pane_again() {
     let mut window = after(5, "submit x=5; settle");
     window.keys("K");
     let mut simulation = window.app.simulation.clone();
-    simulation.saved_focus = window.app.ui.focus_words();
+    simulation.saved_focus = window.app.focus_words();
     let mut again = TestWindow::at(simulation).sized(80, 24);
     let shown = window.sized(80, 24).shown();
     assert_eq!(again.shown(), shown);
@@ -199,11 +199,11 @@ fn a_resumed_run_shows_the_store_pane_again() {
 
 #[test]
 fn a_session_restores_its_pane_from_a_title_saved_by_an_earlier_release() {
-    let mut ui = Ui::default();
+    let mut app = blank_app();
     for (saved, title) in
         [("s2 Network", "Network"), ("s2 leader Nodes and logs", "Servers and logs")]
     {
-        ui.restore_focus(saved, 0);
-        assert!(ui.focus_words().ends_with(title), "{}", ui.focus_words());
+        app.restore_focus(saved);
+        assert!(app.focus_words().ends_with(title), "{}", app.focus_words());
     }
 }

@@ -15,7 +15,10 @@ fn a_server_has_the_same_spellings_in_every_statement() {
     for server in ["2", "s2", "S2", "node 2", "Server 2", "node2"] {
         assert_runs(":", &[(&format!("kill {server}"), "crash s2")]);
         elected(5).type_at(":", &format!("why {server}")).sees("explains the state of s2");
-        assert_eq!(elected(5).type_at("f", server).keys("Enter").app.ui.filter.to_string(), "s2");
+        assert_eq!(
+            elected(5).type_at("f", server).keys("Enter").app.ui.causes.filter().to_string(),
+            "s2"
+        );
     }
     assert_runs(
         ":",
@@ -58,7 +61,7 @@ fn a_setting_is_never_written_as_a_key() {
     );
     let mut window = elected(5);
     window.line("set speed 2").line("set theme light");
-    let preferences = &window.app.ui.preferences;
+    let preferences = &window.app.preferences;
     assert_eq!((preferences.speed().label, preferences.theme.palette), ("x2", Palette::Light));
     assert_eq!(window.recorded(), "");
 }
@@ -96,7 +99,7 @@ fn commands_of_other_programs_work_or_name_the_key() {
     assert_eq!(elected(5).line("nodes 3").view().node_count(), 3);
     elected(5).line("w").sees("save as:");
     elected(5).line("lesson 2").sees("First election");
-    assert_eq!(elected(5).keys("?").line("help crash").app.ui.opened.typed, "crash");
+    assert_eq!(elected(5).keys("?").line("help crash").help_search(), "crash");
     elected(5)
         .keys("Q")
         .sees("Caps Lock")
@@ -224,14 +227,14 @@ fn a_line_of_a_play_keeps_its_meaning() {
 fn follow_advice(setup: &str, line: &str, lead: &str) -> Vec<String> {
     let mut window = elected(3);
     window.line(setup).line(line);
-    let refusal = window.app.ui.prompt.as_ref().map_or("", |prompt| prompt.error());
+    let refusal = window.app.ui.prompt.get().map_or("", |prompt| prompt.error());
     let (_, advice) = refusal.split_once(lead).unwrap_or_default();
     let offers: Vec<_> = advice.split('`').skip(1).step_by(2).map(str::to_owned).collect();
     for offer in &offers {
         let mut window = elected(3);
         window.line(setup).line(offer);
-        let has_failed = window.app.ui.status.as_ref().is_some_and(|status| status.is_alarm);
-        assert!(window.app.ui.prompt.is_none() && !has_failed, "{line}:\n{}", window.shown());
+        let has_failed = window.app.ui.status.line().is_some_and(|status| status.is_alarm);
+        assert!(!window.app.ui.prompt.is_open() && !has_failed, "{line}:\n{}", window.shown());
     }
     offers
 }
@@ -305,7 +308,7 @@ fn a_wish_with_an_unknown_word_gets_no_advice_about_a_server() {
         ("random faults off", "chaos on"),
     ] {
         let mut window = elected(5);
-        let refusal = window.line(line).app.ui.prompt.as_ref().expect(line).error();
+        let refusal = window.line(line).app.ui.prompt.get().expect(line).error();
         assert!(!refusal.contains(wrong_advice), "{line}: {refusal}");
     }
 }

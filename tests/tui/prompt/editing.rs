@@ -1,12 +1,11 @@
 //! Line editing at the prompt: the cursor, completion, history and suggestions.
 
 use crate::support::window::TestWindow;
+use granary::tui::features::prompt::state::{LINE_MAX, Prompt};
 use granary::tui::parsers::groups::groups;
-use granary::tui::state::Ui;
-use granary::tui::state::prompt::{
-    Candidate, EDITS, HISTORY_MAX, LINE_MAX, Prompt, PromptKind, TypedLines,
-};
+use granary::tui::state::{Candidate, HISTORY_MAX, PromptKind, TypedLines};
 use granary::tui::toolkit::input::{Key, KeyCode};
+use granary::tui::toolkit::line_editor::EDITS;
 
 fn prompt(text: &str) -> Prompt {
     Prompt::open(PromptKind::Command, text)
@@ -220,17 +219,14 @@ fn partition_groups_are_parsed_from_digits() {
 
 #[test]
 fn each_kind_of_prompt_has_its_own_history() {
-    let mut ui = Ui::default();
-    ui.preferences.typed.remember("heal");
-    ui.preferences.searched.remember("leader");
-    ui.open_prompt(PromptKind::Search, "");
-    assert!(ui.browse_history(false));
-    assert_eq!(ui.prompt.as_ref().map(Prompt::text), Some("leader"));
-    ui.open_prompt(PromptKind::Command, "submit set ");
-    assert!(ui.browse_history(false));
-    assert_eq!(ui.prompt.as_ref().map(Prompt::text), Some("heal"));
-    assert!(ui.browse_history(true));
-    assert_eq!(ui.prompt.as_ref().map(Prompt::text), Some("submit set "));
+    let mut window = TestWindow::of(3);
+    window.app.preferences.typed.remember("heal");
+    window.app.preferences.searched.remember("leader");
+    window.app.ui.prompt.open(PromptKind::Search, "");
+    assert_eq!(window.keys("Up").app.ui.prompt.get().map(Prompt::text), Some("leader"));
+    window.app.ui.prompt.open(PromptKind::Command, "submit set ");
+    assert_eq!(window.keys("Up").app.ui.prompt.get().map(Prompt::text), Some("heal"));
+    assert_eq!(window.keys("Down").app.ui.prompt.get().map(Prompt::text), Some("submit set "));
 }
 
 #[test]

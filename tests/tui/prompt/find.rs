@@ -65,7 +65,7 @@ fn the_window_stays_responsive_during_a_search_and_esc_stops_it() {
     window.sees("searching: ").sees(" of 200000 states, every path of up to ").sees("Esc stops");
     // Navigation still works.
     window.send(&Input::Key(Key::char('3')));
-    assert_eq!(window.app.ui.selected.0, 3);
+    assert_eq!(window.app.ui.selection.server().0, 3);
     window.sees("searching: ");
     // Actions are refused until Esc.
     let now = window.view().trace_hash();

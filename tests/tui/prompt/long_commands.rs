@@ -130,7 +130,7 @@ fn a_play_goes_on_after_an_alarm_unless_the_user_acts() {
     let mut window = TestWindow::playing(&play);
     window.keys("n").sees(ALARM).keys("Enter");
     for _ in 0..3 {
-        if window.app.ui.alarm.is_some() {
+        if window.app.ui.alarm.is_open() {
             window.keys("Enter");
         }
     }

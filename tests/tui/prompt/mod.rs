@@ -53,8 +53,7 @@ fn assert_refused(key: &str, cases: &[(&str, &str)]) {
         let mut window = elected(5);
         window.type_at(key, line).keys("Enter");
         assert_eq!(window.recorded(), "", "{line}");
-        let prompt =
-            window.app.ui.prompt.as_ref().unwrap_or_else(|| panic!("`{line}` was accepted"));
+        let prompt = window.app.ui.prompt.get().unwrap_or_else(|| panic!("`{line}` was accepted"));
         assert_eq!(prompt.text(), *line);
         assert!(prompt.error().contains(advice), "{line}: {}", prompt.error());
         window.sees(advice);

@@ -11,7 +11,7 @@ const ENTER: Input = Input::Key(Key::plain(KeyCode::Enter));
 const ESC: Input = Input::Key(Key::plain(KeyCode::Esc));
 
 fn typed(window: &TestWindow) -> String {
-    let open = window.app.ui.prompt.as_ref();
+    let open = window.app.ui.prompt.get();
     open.expect("a line is open").text().to_owned()
 }
 
@@ -79,7 +79,7 @@ fn busy() -> TestWindow {
     let mut window = elected();
     window.keys(": tick 1000000");
     window.send(&ENTER);
-    assert!(window.app.has_work() && window.app.ui.prompt.is_none());
+    assert!(window.app.has_work() && !window.app.ui.prompt.is_open());
     window
 }
 
@@ -141,7 +141,7 @@ fn a_key_takes_effect_while_ticks_pass() {
     window.app.work(1);
     window.send(&ESC);
     assert_eq!(window.status_line(), "nothing is open: q quits");
-    assert!(window.app.ui.is_running, "Esc does not stop time");
+    assert!(window.app.ui.clock.is_running(), "Esc does not stop time");
     window.finish_work();
 }
 
@@ -161,12 +161,12 @@ fn search_finds_words_in_the_feed_and_the_store() {
     window.line("submit set apple 1").line("submit set pear 2").line("settle");
     window.keys("/ becomes leader Enter").sees("▌ s1 becomes leader");
     window.keys("/ starts an election Enter").sees("s1 starts an election for term 1");
-    assert!(!window.app.ui.follows_newest);
+    assert!(!window.app.ui.causes.follows_newest());
     window.keys("/ nowhere Enter").sees("no match for nowhere").keys("Esc");
     let mut window = window.sized(200, 60);
     window.keys("Tab Tab / pear Enter");
-    assert_eq!(window.app.ui.focused_pane(), Pane::Store);
-    assert_eq!(window.app.ui.pane_scroll(window.app.ui.focused_pane()).cursor, 1);
+    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Store);
+    assert_eq!(window.app.ui.pane_scroll(window.app.ui.selection.focused_pane()).cursor, 1);
 }
 
 #[test]
@@ -213,8 +213,9 @@ const STATES: [(&str, &str); 21] = [
 fn typed_text_changes_nothing_but_the_line_in_any_state() {
     let rest = |window: &TestWindow| {
         let mut ui = window.app.ui.clone();
-        (ui.prompt, ui.status) = (None, None);
-        format!("{ui:?} {:?}", window.app.simulation)
+        ui.prompt.close();
+        ui.status.clear();
+        format!("{ui:?} {:?} {:?}", window.app.preferences, window.app.simulation)
     };
     let play = || TestWindow::shipped("figure-8");
     let stages = STATES.iter().map(|(state, keys)| (*state, *keys, elected()));

@@ -2,12 +2,11 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::after;
-use crate::support::window::scenarios::with_stored_key;
+use crate::support::window::scenarios::{after, with_stored_key};
 use granary::cluster::settings::Setup;
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::tui::state::prompt::Prompt;
+use granary::tui::features::prompt::state::Prompt;
 use granary::tui::state::{App, LoopRequest};
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
@@ -21,7 +20,7 @@ fn tab_after_an_unknown_word_lists_all_commands() {
     let mut window = TestWindow::of(3);
     window.keys(": frobnicate Tab").sees("there is no completion for this word").sees("heartbeat");
     window.keys("Tab");
-    let typed = window.app.ui.prompt.as_ref().map(|prompt| prompt.text().to_owned());
+    let typed = window.app.ui.prompt.get().map(|prompt| prompt.text().to_owned());
     assert!(typed.is_some_and(|typed| !typed.contains("frob")));
 }
 
@@ -99,12 +98,12 @@ impl Driver {
     }
 
     fn typed(&self) -> Option<&str> {
-        self.app.ui.prompt.as_ref().map(Prompt::text)
+        self.app.ui.prompt.get().map(Prompt::text)
     }
 
     /// The error shown in the open prompt.
     fn failure(&self) -> String {
-        let prompt = self.app.ui.prompt.as_ref();
+        let prompt = self.app.ui.prompt.get();
         prompt.map_or(String::new(), |prompt| prompt.error().to_owned())
     }
 }

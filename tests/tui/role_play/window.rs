@@ -8,12 +8,12 @@ use granary::node::Role;
 use granary::session::Page;
 use granary::session::course::role_play::ServerQuestion;
 use granary::tui::features::role_play::continue_if_due;
-use granary::tui::state::played_server::RolePlayStage;
+use granary::tui::features::role_play::state::RolePlayStage;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)];
 
 fn stage(window: &TestWindow) -> Option<RolePlayStage> {
-    window.app.ui.played.as_ref().map(|played| played.stage)
+    window.app.ui.role_play.played().map(|played| played.stage())
 }
 
 /// Asserts that the reading column contains `words`, ignoring line breaks.
@@ -85,7 +85,7 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
         while stage(&window) == Some(RolePlayStage::Asked) {
             guard.count();
             questions += 1;
-            assert!(!window.app.ui.is_running && !window.app.has_work());
+            assert!(!window.app.ui.clock.is_running() && !window.app.has_work());
             // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
             window.sees("PAUSED").keys("PgDn").misses("Right.");
             let now = window.app.now;
@@ -94,7 +94,7 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
                     && continue_if_due(&mut window.app, now + 9_000_000)
             );
         }
-        assert!(window.app.ui.is_running);
+        assert!(window.app.ui.clock.is_running());
     }
     assert!(questions > 0);
     window.misses(" right").keys("Esc").misses("you are s3");
@@ -117,7 +117,7 @@ fn a_question_screen_reveals_nothing_about_the_other_servers() {
                 .map(|unseen| {
                     let mut window = TestWindow::of(3).sized(size.0, size.1);
                     window.line("elect s1; settle").line(unseen).line(ASKS).keys(answer);
-                    window.app.ui.status = None;
+                    window.app.ui.status.clear();
                     if size.0 >= 60 {
                         assert_reads(&mut window, shown);
                         window.misses("secret").misses("LEADER").misses("because");
@@ -159,9 +159,13 @@ fn every_question_of_the_role_play_lesson_can_be_answered() {
     let mut guard = LoopGuard::new("the task");
     while window.app.simulation.page().is_none_or(|page| !matches!(page, Page::Task(_))) {
         guard.count();
-        let asked =
-            window.app.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked);
-        let Some(question) = asked.and_then(|played| played.role_play.question()).cloned() else {
+        let asked = window
+            .app
+            .ui
+            .role_play
+            .played()
+            .filter(|played| played.stage() == RolePlayStage::Asked);
+        let Some(question) = asked.and_then(|played| played.role_play().question()).cloned() else {
             window.keys("PgDn");
             continue;
         };
@@ -239,7 +243,7 @@ fn an_answer_key_does_nothing_while_no_question_is_open() {
                 "{key}"
             );
         }
-        assert!(window.app.ui.prompt.is_none() && window.app.ui.opened.pane.is_none());
+        assert!(!window.app.ui.prompt.is_open() && window.app.ui.overlay_pane().is_none());
         assert_eq!(window.view().trace_hash(), hash);
     }
     // The same holds in any lesson after a wrong answer.

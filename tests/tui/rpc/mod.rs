@@ -138,7 +138,7 @@ fn the_rpc_is_shown_however_its_message_was_delivered() {
     for keys in ["e", "2 J", "2 < 1", "Tab Enter Enter", ": step Enter", ": deliver s1->s2 Enter"] {
         for presents in [false, true] {
             let mut window = TestWindow::of(5);
-            window.keys("1 t").keys(keys).app.ui.presents = presents;
+            window.keys("1 t").keys(keys).app.ui.display.set_presenting(presents);
             // Beside the projector's ring, the reply takes two lines.
             window.sees("s1 → s2  RequestVote").sees("s2 → s1  term 1").sees("voteGranted true");
             window.keep_overview();
@@ -206,7 +206,7 @@ fn faults_are_named_instead_of_a_reply() {
 #[test]
 fn long_numbers_stay_whole_in_ascii_on_a_small_screen() {
     let mut window = window("cluster 9; preset all term=1234567 log=[1234567]");
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     step_to(window.keys("9 t"), "s9 -> s1 AppendEntries");
     window.sees(
         "term 1234568 prevLogIndex 1 prevLogTerm 1234567 entries #2 (term 1234568) leaderCommit 0",

@@ -32,7 +32,7 @@ fn role_play_reason(window: &TestWindow, number: MessageNumber) -> Option<(Strin
 
 /// Delivers the selected message, and returns the predictions that were confirmed.
 fn check_delivery(window: &mut TestWindow) -> Option<String> {
-    window.app.ui.alarm = None;
+    window.app.ui.alarm.close();
     window.layout();
     let number = window.app.view().selected_message()?.number;
     let sheet = window.keys("Enter").reading_column();

@@ -311,7 +311,7 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
     let before = window.view().fork();
     let before = before.view();
     window.keys("e");
-    window.app.ui.alarm = None;
+    window.app.ui.alarm.close();
     window.finish_work();
     let text = now(window).join(" ") + " ";
     let first = EventId(before.last_event().0 + 1);

@@ -75,7 +75,7 @@ fn a_missing_key_is_named_and_an_empty_store_says_so() {
 /// Whether a cell has the faint colour, and nothing that would make it stand out.
 pub fn is_dim(window: &mut TestWindow, position: (u16, u16)) -> bool {
     let cell = window.frame()[position].clone();
-    let faint = window.app.ui.preferences.theme.faint();
+    let faint = window.app.preferences.theme.faint();
     (cell.fg, cell.bg, cell.modifier)
         == (faint.fg.unwrap_or_default(), Color::Reset, faint.add_modifier)
 }
@@ -85,7 +85,7 @@ fn an_outdated_value_is_dim_even_if_it_has_just_been_applied() {
     for palette in [Palette::Dark, Palette::Light, Palette::Never] {
         let mut window = after(3, "elect s1; settle; submit x=old; tick 2");
         window.line("heartbeat s1; submit x=new; deliver s1->* all; deliver s2->s1 all");
-        window.app.ui.preferences.theme = Theme::new(palette, false);
+        window.app.preferences.theme = Theme::new(palette, false);
         let [new, old] = ["s1        x=new", "s2,3      x=old"].map(|it| window.position_of(it));
         assert!(is_dim(&mut window, (old.0 + 12, old.1)), "{}", window.shown());
         assert!(!is_dim(&mut window, (new.0 + 12, new.1)), "{}", window.shown());
@@ -176,7 +176,7 @@ fn what_covers_the_band_keeps_its_height_and_moves_no_log() {
     window.line("submit n=1");
     let (row, band_y) = (window.row("s2"), window.position_of("─ Store ─").1);
     for (keys, title) in [("Enter", "─ s2 "), ("Esc e", "─ Now ─")] {
-        window.keys(keys).misses("─ Store").app.ui.status = None;
+        window.keys(keys).misses("─ Store").app.ui.status.clear();
         let heading = window.shown().replace('━', "─").lines().position(|it| it.contains(title));
         assert_eq!(heading, Some(band_y.into()), "\n{}", window.shown());
         let logs = |row: &str| row.split_once('│').map(|(_, logs)| logs.replace(' ', "▏"));

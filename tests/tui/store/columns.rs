@@ -10,7 +10,7 @@ const SPLIT: &str = "elect s1; settle; submit x=5 y=7; settle; split 12|345; sub
 fn after(nodes: u64, size: (u16, u16), line: &str) -> TestWindow {
     let mut window = TestWindow::of(nodes).sized(size.0, size.1);
     window.line(line);
-    assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
+    assert!(!window.app.ui.prompt.is_open(), "{}", window.shown());
     window
 }
 

@@ -118,15 +118,15 @@ fn random_frames_tell_lookalikes_apart_and_mark_every_committed_entry() {
                 }
             };
             // The prompt stays open if the statement is impossible now.
-            if window.line(&line).app.ui.prompt.is_some() {
+            if window.line(&line).app.ui.prompt.is_open() {
                 window.keys("Esc");
             }
             window.size = pick(rng, &SIZES);
             let (open, close) = pick(rng, &VIEWS);
-            window.keys(open).keep_overview().app.ui.status = None;
+            window.keys(open).keep_overview().app.ui.status.clear();
             let (layout, mut frame) = (window.layout(), window.frame());
             // A sentence that is cut off at the end of its pane may end anywhere.
-            if !window.app.ui.presents {
+            if !window.app.ui.display.presents() {
                 wipe(layout.inner(Pane::Why), &mut frame);
             }
             let screen: String =

@@ -6,7 +6,7 @@ use granary::cluster::ClusterView;
 use granary::ids::NodeId;
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::cluster_panes::store;
-use granary::tui::state::Pane;
+use granary::tui::state::{Pane, Screen};
 use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -414,10 +414,14 @@ pub fn pick<T: Copy>(rng: &mut SeededRng, items: &[T]) -> T {
 pub fn check_frames(window: &mut TestWindow, rng: &mut SeededRng) -> [&'static str; 2] {
     window.size = (pick(rng, &[60, 80, 97, 100, 120, 120, 143, 200]), pick(rng, &[20, 24, 30, 40]));
     let view = pick(rng, &["plain", "plain", "table", "zoomed", "presenter"]);
+    window.app.preferences.theme = Theme::new(Palette::Never, rng.percent(50));
     let ui = &mut window.app.ui;
-    ui.preferences.theme = Theme::new(Palette::Never, rng.percent(50));
     ui.show_stores(["table", "zoomed"].contains(&view));
-    (ui.zoom, ui.presents) = (view == "zoomed", view == "presenter");
+    ui.display.set_screen(match view {
+        "zoomed" => Screen::ZoomedPane,
+        "presenter" => Screen::Presenter,
+        _ => Screen::Panes,
+    });
     let (area, frame) = (window.layout().inner(Pane::Store), window.frame());
     let reader = Reader::new(window.view(), &frame);
     assert!(reader.screen.matches(" Store ").count() <= 1, "{}", reader.screen);
@@ -450,7 +454,7 @@ fn every_value_stands_at_the_servers_that_hold_it() {
                 2..=6 => format!("submit \"{key}\"=\"{value}\""),
                 _ => "tick".to_owned(),
             });
-            assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
+            assert!(!window.app.ui.prompt.is_open(), "{}", window.shown());
             window.pass_ticks(pick(rng, &[1, 2, 2, 12]));
             for form in check_frames(&mut window, rng) {
                 *counts.entry(form).or_default() += 1;

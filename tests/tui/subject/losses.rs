@@ -87,7 +87,7 @@ fn check_prediction(window: &mut TestWindow, requester: u64, peer: u64) -> bool 
 #[track_caller]
 fn assert_panes_show_one_of(window: &mut TestWindow, losses: &[&ClusterEvent]) -> (Loss, bool) {
     let status = window.status_line();
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     let shown = window.shown();
     let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
     let on_line = losses.iter().find_map(|event| match event.fact {
@@ -142,7 +142,7 @@ fn every_pane_shows_the_message_that_was_lost() {
             let has_delivery = new_events().any(|it| matches!(it.fact, Fact::Delivered { .. }));
             let losses: Vec<_> =
                 new_events().filter(|event| matches!(event.fact, Fact::Lost { .. })).collect();
-            if losses.is_empty() || window.app.ui.alarm.is_some() {
+            if losses.is_empty() || window.app.ui.alarm.is_open() {
                 continue;
             }
             if has_delivery {
@@ -209,7 +209,7 @@ fn the_ring_shows_each_message_that_is_chosen_from_the_list() {
         let network = window.layout().inner(Pane::Network);
         window.keys("Tab");
         for (from, to) in links_in_flight(&window) {
-            window.sees(&format!("s{from}▸s{to}")).app.ui.status = None;
+            window.sees(&format!("s{from}▸s{to}")).app.ui.status.clear();
             assert_eq!(line(&mut window), Some(Line::new(from, to, "vote?")));
             window.keys("Down");
         }

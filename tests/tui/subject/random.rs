@@ -201,9 +201,9 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
             }
             let before = window.view().last_event();
             window.keys(&if rng.percent(30) { format!("{server} J") } else { "e".to_owned() });
-            window.app.ui.status = None;
+            window.app.ui.status.clear();
             let delivery = Delivery::last(&window).filter(|_| window.view().last_event() > before);
-            let Some(delivery) = delivery.filter(|_| window.app.ui.alarm.is_none()) else {
+            let Some(delivery) = delivery.filter(|_| !window.app.ui.alarm.is_open()) else {
                 continue;
             };
             assert_panes_show(&mut window, &delivery);
@@ -234,8 +234,8 @@ fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
                 {
                     window.size = size;
                     let view = scene.map_or(String::new(), |scene| format!("large {scene}"));
-                    window.app.ui.restore_focus(&format!("s{to} newest {view} Logs"), 0);
-                    window.app.ui.status = None;
+                    window.app.restore_focus(&format!("s{to} newest {view} Logs"));
+                    window.app.ui.status.clear();
                     let (width, height) = size;
                     let picture = match scene {
                         None => Picture::of(&mut window),

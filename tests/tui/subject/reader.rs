@@ -61,17 +61,17 @@ fn moved(cell: Position, (x, y): Direction) -> Position {
 }
 
 pub fn frame_without_colors(window: &mut TestWindow) -> Buffer {
-    let theme = window.app.ui.preferences.theme;
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, false);
+    let theme = window.app.preferences.theme;
+    window.app.preferences.theme = Theme::new(Palette::Never, false);
     let frame = window.frame();
-    window.app.ui.preferences.theme = theme;
+    window.app.preferences.theme = theme;
     frame
 }
 
 impl Picture {
     /// `None` if the window does not show every server's card.
     pub fn of(window: &mut TestWindow) -> Option<Self> {
-        window.app.ui.status = None;
+        window.app.ui.status.clear();
         let area = window.layout().inner(Pane::Network);
         Self::within(window, area)
     }

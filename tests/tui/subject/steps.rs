@@ -114,7 +114,7 @@ fn a_step_among_hundreds_of_messages_has_few_other_marks() {
 #[test]
 fn in_ascii_the_line_has_a_word_and_an_arrowhead() {
     let mut window = TestWindow::of(2);
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    window.app.preferences.theme = Theme::new(Palette::Never, true);
     let lines = network_lines(window.keys("1 t e"));
     let row = lines.iter().position(|line| line.contains("vote?")).expect("it has a word");
     assert!(lines[row - 1].contains('|'), "{}", window.shown());
@@ -128,7 +128,7 @@ fn in_ascii_the_line_has_a_word_and_an_arrowhead() {
 #[test]
 fn the_selected_message_stays_highlighted_while_the_clock_runs() {
     let mut window = after(4, "set delay 9; elect s3");
-    window.keys("Tab Down space").app.ui.status = None;
+    window.keys("Tab Down space").app.ui.status.clear();
     assert_eq!(line(&mut window), None);
     let area = window.layout().inner(Pane::Network);
     let frame = window.frame();
@@ -156,7 +156,7 @@ fn selecting_a_message_after_a_step_moves_no_pane() {
     for (width, height) in SIZES {
         let mut window = TestWindow::of(4).sized(width, height);
         let areas = |window: &mut TestWindow| {
-            window.app.ui.status = None;
+            window.app.ui.status.clear();
             [Pane::Why, Pane::Network].map(|pane| window.layout().inner(pane))
         };
         let before = areas(window.keys("2 t e"));
@@ -179,7 +179,7 @@ fn a_step_that_sends_a_heartbeat_shows_it_and_no_other_message() {
 fn why_marks_the_event_of_a_step_in_themes_that_cannot_highlight_a_row() {
     for palette in [Palette::Never, Palette::Sixteen, Palette::Any] {
         let mut window = TestWindow::of(5).sized(200, 50);
-        window.app.ui.preferences.theme = Theme::new(palette, false);
+        window.app.preferences.theme = Theme::new(palette, false);
         let shown = window.keys("1 t 3 t 5 t eeeeeee").shown();
         let row = shown.lines().find(|line| line.contains("refuse to vote for s3"));
         assert!(row.is_some_and(|row| row.contains("│▌")), "{shown}");

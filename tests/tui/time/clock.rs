@@ -1,30 +1,30 @@
 //! The pacing of ticks and frames, and the limits of the speed.
 
 use crate::support::loops::LoopGuard;
-use granary::tui::state::Ui;
+use granary::tui::state::preferences::Preferences;
 use granary::tui::toolkit::pace::{
     BATCH_TIME, BatchSizer, CATCH_UP_MAX, FRAME_MIN, FrameLimiter, SPEEDS, Speed, TickPacer,
 };
 
 #[test]
 fn the_speed_stops_at_its_lowest_and_highest_setting() {
-    let mut ui = Ui::default();
-    assert_eq!(ui.preferences.speed().label, "x1");
-    assert!(ui.preferences.set_speed("x4"));
-    assert!(!ui.preferences.set_speed("x5"));
-    assert_eq!(ui.preferences.speed().label, "x4");
+    let mut preferences = Preferences::default();
+    assert_eq!(preferences.speed().label, "x1");
+    assert!(preferences.set_speed("x4"));
+    assert!(!preferences.set_speed("x5"));
+    assert_eq!(preferences.speed().label, "x4");
     let mut guard = LoopGuard::new("the last speed");
-    while ui.preferences.change_speed(true) {
+    while preferences.change_speed(true) {
         guard.count();
     }
-    assert_eq!(ui.preferences.speed().label, "max");
-    assert!(!ui.preferences.has_speed(true));
+    assert_eq!(preferences.speed().label, "max");
+    assert!(!preferences.has_speed(true));
     let mut guard = LoopGuard::new("the last speed");
-    while ui.preferences.change_speed(false) {
+    while preferences.change_speed(false) {
         guard.count();
     }
-    assert_eq!(ui.preferences.speed().label, "x1/4");
-    assert!(!ui.preferences.has_speed(false));
+    assert_eq!(preferences.speed().label, "x1/4");
+    assert!(!preferences.has_speed(false));
 }
 
 const FOUR_A_SECOND: Speed = SPEEDS[2];

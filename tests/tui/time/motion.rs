@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 pub fn running(line: &str, keys: &str) -> LiveWindow {
     let app = after(5, line).app;
-    assert!(app.ui.prompt.is_none(), "`{line}` cannot be read");
+    assert!(!app.ui.prompt.is_open(), "`{line}` cannot be read");
     let mut window = LiveWindow::of(app);
     window.press(keys).press(" ");
     window
@@ -151,7 +151,7 @@ fn a_heartbeat_and_its_acceptance_are_dots_and_an_acknowledgement_is_a_chip() {
 fn a_long_run_looks_the_same_in_the_event_loop_and_in_print() {
     for line in ["load 1; tick 300", "load 1; set loss 30; tick 900", "chaos"] {
         let mut start = if line == "chaos" { chaos(5, 3) } else { after(5, line) };
-        if start.app.ui.is_running {
+        if start.app.ui.clock.is_running() {
             start.pass_ticks(4000);
             start.keys("space");
         }

@@ -133,7 +133,7 @@ fn the_way_to_a_text_takes_at_most_four_seconds_and_ends_at_the_same_moment() {
         let mut at_once = TestWindow::shipped(name);
         let mut guard = LoopGuard::new("the end of the play");
         while at_once.app.simulation.narrator().next_statement().is_some()
-            && at_once.app.ui.played.is_none()
+            && at_once.app.ui.role_play.played().is_none()
         {
             guard.count();
             at_once.keys("PgDn");

@@ -40,10 +40,10 @@ fn the_time_pane_labels_a_request_with_its_command() {
 fn a_click_in_the_time_pane_seeks_to_that_moment() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle; tick 40").keys("Tab Tab Tab Up Up Up");
-    assert!(!window.app.ui.follows_newest);
+    assert!(!window.app.ui.causes.follows_newest());
     let (before, area) = (window.view().now(), window.layout().inner(Pane::Time));
     window.send(&Input::Click { column: area.x + 12, row: area.y });
     window.finish_work();
     assert!(window.view().now() < before, "{}", window.shown());
-    assert!(window.app.ui.follows_newest);
+    assert!(window.app.ui.causes.follows_newest());
 }

@@ -149,7 +149,7 @@ fn the_run_before_a_reopened_edit_is_looked_for_with_last_but_not_in_a_browser()
     let session = whole_text(&demonstration(3).keys("3 I space 1 Enter").app.simulation);
     let mut window = reopened(&session);
     window.keys("Y").sees("no longer open").sees("--last=2");
-    window.app.ui.preferences.in_browser = true;
+    window.app.preferences.in_browser = true;
     window.keys("Y").sees("no longer open").misses("--last");
 }
 
@@ -189,9 +189,9 @@ fn returning_pauses_the_clock_and_closes_an_alarm() {
     window.pass_ticks(5);
     assert_eq!(moment(window.keys("Y").sees("PAUSED")), marked);
     window.line("break one-vote-per-term; elect s1 s3; deliver s1->s2; deliver s3->s2; settle");
-    assert!(window.app.ui.alarm.is_some(), "{}", window.shown());
+    assert!(window.app.ui.alarm.is_open(), "{}", window.shown());
     assert_eq!(moment(window.keys("Y").misses("VIOLATED")), marked);
-    assert!(window.app.ui.alarm.is_none());
+    assert!(!window.app.ui.alarm.is_open());
 }
 
 #[test]

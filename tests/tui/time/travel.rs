@@ -22,8 +22,8 @@ fn path_independent_frame(window: &mut TestWindow) -> String {
     let size = std::mem::replace(&mut window.size, (80, 24));
     let ui = window.app.ui.clone();
     window.app.ui = granary::tui::state::Ui::default();
-    window.app.ui.follows_leader = false;
-    window.app.ui.focus_pane(granary::tui::state::Pane::Store);
+    window.app.ui.selection.set_follows_leader(false);
+    window.app.ui.selection.focus_pane(granary::tui::state::Pane::Store);
     let shown = window.shown();
     window.app.ui = ui;
     window.size = size;
@@ -79,7 +79,7 @@ fn following_the_newest_events_does_not_move_in_time() {
     let here = window.app.simulation.history().here();
     window.keys("F");
     assert_eq!(window.app.simulation.history().here(), here);
-    assert!(window.app.ui.follows_leader && window.app.ui.follows_newest);
+    assert!(window.app.ui.selection.follows_leader() && window.app.ui.causes.follows_newest());
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn why_on_a_server_that_lost_an_entry_explains_the_loss_first() {
     let mut window = TestWindow::of(3);
     window.line(LOST).line("elect s3; settle").keys("1 w").sees("what is s1 waiting for?");
     assert_eq!(
-        window.app.ui.opened.answers.last().map(|last| last.question.clone()),
+        window.answers().last().map(|last| last.question.clone()),
         Some("why did s1 delete #2?".to_owned())
     );
     window.keys("Esc").line("why z=9").sees("no client has asked for z=9");
@@ -51,7 +51,7 @@ fn an_entry_in_a_message_can_still_be_committed() {
 fn a_question_in_whole_sentences_is_understood() {
     let mut window = TestWindow::of(3);
     window.line(LOST).line("why is s2 not leader?").sees("why does s2 lead?");
-    let titled = |window: &TestWindow| window.app.ui.opened.answers[0].question.clone();
+    let titled = |window: &TestWindow| window.answers()[0].question.clone();
     assert!(titled(&window).contains("s2"), "{}", titled(&window));
     window.keys("Esc").line("why did s1 lose z=6?").sees("no client has asked for z=6");
     window.keys("Esc").line("why did s1 lose x=5?");
@@ -70,7 +70,7 @@ fn a_long_answer_says_how_to_scroll() {
         window.keys("Down");
     }
     window.misses("Down more");
-    let last = window.app.ui.opened.answers.last().expect("there are answers").lines();
+    let last = window.answers().last().expect("there are answers").lines();
     window.sees(last.last().expect("it has lines").rsplit(' ').next().expect("it has words"));
 }
 

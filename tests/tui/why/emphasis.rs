@@ -13,7 +13,7 @@ const MARGIN: u16 = 6;
 fn shades(window: &mut TestWindow) -> [String; 3] {
     let area = window.layout().inner(Pane::Why);
     let frame = window.frame();
-    let label = window.app.ui.preferences.theme.label();
+    let label = window.app.preferences.theme.label();
     let shade = |cell: &Cell| {
         let is_dim = cell.modifier.contains(Modifier::DIM) || Some(cell.fg) == label.fg;
         if cell.modifier.contains(Modifier::BOLD) { 2 } else { usize::from(!is_dim) }

@@ -4,7 +4,7 @@
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::explain::explain;
-use granary::tui::view_model::window_verbs::{WindowCommand, read};
+use granary::tui::parsers::why::{self, Why};
 
 struct Case {
     play: &'static str,
@@ -562,9 +562,11 @@ fn text_at_place(case: &Case) -> String {
 
 fn answer(window: &TestWindow, question: &str) -> String {
     let simulation = &window.app.simulation;
-    let answers = match read(question).expect("a question").expect("it can be read") {
-        WindowCommand::Ask(question) => vec![simulation.why(question)],
-        WindowCommand::WhatIf(line) => simulation.what_if_line(&line).expect("it can be read"),
+    let answers = match why::parse(question.strip_prefix("why ").expect("a question"), None)
+        .expect("it can be read")
+    {
+        Why::Question(question) => vec![simulation.why(question)],
+        Why::WhatIf(line) => simulation.what_if_line(&line).expect("it can be read"),
         _ => panic!("no question: {question}"),
     };
     answers.iter().flat_map(granary::explain::why::Answer::lines).collect::<Vec<_>>().join("\n")

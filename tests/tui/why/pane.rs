@@ -1,16 +1,18 @@
 //! The Why pane: following causes, questions about the selection, and filtering and folding of the feed.
 
 use crate::support::window::TestWindow;
+use crate::support::window::overlays::open_answers;
+use crate::support::window::scenarios::elected;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::play::verbs::verbs;
+use granary::tui::parsers::why::{self, Why};
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::Pane;
 use granary::tui::toolkit::input::{Key, KeyCode};
-use granary::tui::view_model::View;
 use granary::tui::view_model::step_words::{StepWords, receivers};
-use granary::tui::view_model::window_verbs::{WINDOW_VERBS, WindowCommand, complete, read};
+use granary::tui::view_model::window_verbs::{WINDOW_VERBS, complete};
 
 /// Five servers with their election timers off.
 fn without_timers() -> TestWindow {
@@ -26,7 +28,7 @@ fn committed() -> TestWindow {
 
 fn focus(window: &mut TestWindow, pane: Pane) {
     for _ in 0..PANES.len() {
-        if window.app.ui.focused_pane() == pane {
+        if window.app.ui.selection.focused_pane() == pane {
             return;
         }
         window.press(Key::plain(KeyCode::Tab));
@@ -93,7 +95,7 @@ fn selecting_an_event_highlights_its_server_and_log_entry() {
     focus(&mut window, Pane::Why);
     window.press(Key::char('/'));
     window.keys("appends #2 from Enter");
-    let follower = window.app.ui.selected;
+    let follower = window.app.ui.selection.server();
     assert_ne!(follower, NodeId(1));
     assert_eq!(window.app.ui.pane_scroll(Pane::Logs).cursor, 1, "the second column");
 }
@@ -162,24 +164,26 @@ fn window_commands_parse_complete_and_do_not_clash_with_play_verbs() {
         assert!(verbs().all(|verb| verb.word != own), "{own}");
         assert!(does.ends_with('.'));
         let mut window = TestWindow::of(3);
-        let error = window.line(own).app.ui.prompt.as_ref().map(|prompt| prompt.error().to_owned());
+        let error = window.line(own).app.ui.prompt.get().map(|prompt| prompt.error().to_owned());
         let unknown = TestWindow::of(3)
             .line("qqqq")
             .app
             .ui
             .prompt
-            .as_ref()
+            .get()
             .map(|it| it.error().replace("qqqq", own));
         assert!(unknown.is_some() && error != unknown, "{own}: {error:?}");
         let offered = complete(&own[..2], 2, 5);
         assert!(offered.iter().any(|found| found.text == own));
     }
     assert!(WINDOW_VERBS.is_sorted_by_key(|(word, ..)| *word));
-    assert_eq!(read("tick 3"), None);
-    assert_eq!(read("why"), Some(Ok(WindowCommand::AskSelected)));
-    assert!(matches!(read("why tomorrow"), Some(Err(_))));
-    assert!(matches!(read("why commit x"), Some(Err(_))));
-    assert_eq!(read("WHY Commit 3"), read("why commit 3"));
+    assert_eq!(why::parse("", None), Ok(Why::Selection));
+    assert!(why::parse("tomorrow", None).is_err());
+    assert!(why::parse("commit x", None).is_err());
+    let answer = |line| open_answers(elected().line(line));
+    assert!(!answer("why commit 3").is_empty());
+    assert_eq!(answer("WHY Commit 3"), answer("why commit 3"));
+    assert!(answer("tick 3").is_empty());
 }
 
 #[test]
@@ -204,7 +208,7 @@ fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
         for _ in 0..20 {
             window.keys("PgDn");
         }
-        let view = View::of(&window.app.simulation, &window.app.ui);
+        let view = window.app.view();
         let feed = window.app.simulation.feed();
         for (line, room) in
             (0..view.rows().len()).flat_map(|line| [(line, 25), (line, 33), (line, 90)])
@@ -247,7 +251,7 @@ fn a_row_about_several_servers_has_no_singular_reason() {
     for play in granary::session::LESSONS {
         let mut window = TestWindow::shipped(play.name);
         window.press_until("PgDn", |it| it.is_at_end_of_play());
-        let view = View::of(&window.app.simulation, &window.app.ui);
+        let view = window.app.view();
         let feed = window.app.simulation.feed();
         for row in view.rows().iter().filter(|row| !row.others.is_empty()) {
             let Some(first) = row.place else { continue };
@@ -313,7 +317,7 @@ fn the_count_of_copies_is_updated_until_the_entry_commits() {
 
 /// The open answers, as one line.
 fn answers(window: &TestWindow) -> String {
-    let answers = window.app.ui.opened.answers.iter();
+    let answers = window.answers().iter();
     answers.flat_map(granary::explain::why::Answer::lines).collect::<Vec<_>>().join(". ")
 }
 
@@ -336,7 +340,7 @@ fn why_on_a_deleted_entry_says_what_its_client_was_told() {
     for statement in write.split(';').chain(["tick"; 9]) {
         window.line(statement);
     }
-    window.app.ui.alarm = None;
+    window.app.ui.alarm.close();
     window.keys("/ deletes Enter w");
     let told = answers(&window);
     assert!(told.contains("the client of r1 was told ok at tick 0"), "{told}");

@@ -7,7 +7,8 @@ use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::{Answer, AnswerKind, Reason};
 use crate::sim::play::names::node_word;
-use crate::tui::state::{Mode, Subject};
+use crate::tui::features::causes::state::Subject;
+use crate::tui::state::Mode;
 use crate::tui::view_model::keymap::{BindingId, KeyBinding};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{View, words};
@@ -16,9 +17,10 @@ const ACTION_CHARS_MAX: usize = 40;
 
 /// `None` if nothing was asked.
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
-    let (first, others) = view.ui.opened.answers.split_first()?;
+    let question = view.ui.question()?;
+    let (first, others) = question.answers().split_first()?;
     let mut sheet = Sheet::titled(first.question.clone());
-    if matches!(view.ui.opened.asked, Some(Subject::About(_) | Subject::Question(_))) {
+    if matches!(question.subject(), Subject::About(_) | Subject::Question(_)) {
         add_caveat(view, &mut sheet);
     }
     if first.kind == AnswerKind::Cause {
@@ -29,7 +31,7 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
         sheet.group(&answer.question);
         add_answer(view, answer, &mut sheet);
     }
-    if let Some(Subject::About(node)) = view.ui.opened.asked
+    if let Subject::About(node) = *question.subject()
         && view.cluster.node(node).and_then(NodeView::role) == Some(Role::Leader)
     {
         let next_index_rule = if view.cluster.rules().is_pipelining() {

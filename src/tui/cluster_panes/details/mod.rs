@@ -10,9 +10,8 @@ use crate::raft::log::{Entries, LogPosition, Payload};
 use crate::raft::node::event::words::nodes;
 use crate::raft::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::session::feed::{LostMessage, is_notable};
-use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::cluster::{ClusterEvent, Fact};
+use crate::sim::cluster::{ClusterEvent, Fact, NodeView};
 use crate::sim::explain::facts::UncommittedReason;
 use crate::sim::explain::wording::OnCopy;
 use crate::tui::feed::rows::FeedRow;
@@ -34,7 +33,7 @@ const KEY_WIDTH_MAX: u16 = 200;
 const VALUE_WIDTH_MAX: u16 = 800;
 
 fn sheet(view: &View<'_>) -> Sheet {
-    let selection_details = view.row(view.ui.focused_pane()).details;
+    let selection_details = view.row(view.ui.selection.focused_pane()).details;
     answers::sheet(view).or_else(|| selection_details(view)).unwrap_or_else(|| server::sheet(view))
 }
 
@@ -321,7 +320,7 @@ pub(crate) fn event(view: &View<'_>) -> Option<Sheet> {
         sheet.group(&format!("what it violated ({})", invariant.source));
         sheet.text(violation.sentence()).text(invariant.sentence);
     }
-    if let Some(report) = view.ui.rpcs.past_delivery.get()
+    if let Some(report) = view.frame.past_steps.past_delivery()
         && let Some(source) = report.source()
         && view.shows().majority
     {

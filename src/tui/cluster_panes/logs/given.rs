@@ -61,9 +61,9 @@ pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) 
 fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item = (NodeId, Rect)> {
     let count = logs.by_server().count();
     let body_height = area.height.saturating_sub(1);
-    let height = (body_height / cells(count))
-        .clamp(1, view.ui.last_frame.size_class().lines_per_server_max());
-    let first = count.min(view.ui.selected.slot() + 1).saturating_sub(body_height.into());
+    let height =
+        (body_height / cells(count)).clamp(1, view.frame.size_class().lines_per_server_max());
+    let first = count.min(view.ui.selection.server().slot() + 1).saturating_sub(body_height.into());
     let tops = (area.y + 1..area.bottom()).step_by(height.into());
     (first..count).map(NodeId::at_slot).zip(tops.map(move |y| Rect { y, height, ..area }))
 }
@@ -174,8 +174,9 @@ fn draw_table(view: &View<'_>, logs: &Logs, source: Source<'_>, area: Rect, buff
     let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
     if answers.is_some()
-        && !view.ui.presents
-        && let Some((_, lines)) = placed.iter().find(|(server, _)| *server == view.ui.selected)
+        && !view.ui.display.presents()
+        && let Some((_, lines)) =
+            placed.iter().find(|(server, _)| *server == view.ui.selection.server())
     {
         Pen::on(buffer, *lines, 0, theme).symbol(theme.signs.selected, theme.loud());
     }
@@ -205,7 +206,7 @@ fn given_cell(
     let (_, committer) = logs.by_server().max_by_key(|(_, log)| log.commit_index())?;
     let is_conflict = matches!(source, Source::Text(_))
         && view.shows().log_verdict
-        && !view.ui.log_panes.has_hidden_answers()
+        && !view.ui.what_if.has_hidden_answers()
         && committer
             .first_conflict_with(log)
             .is_some_and(|it| it <= index.min(committer.commit_index()));

@@ -118,7 +118,7 @@ fn zoom_hint(view: &View<'_>, table: &Table<'_>) -> Option<[Span<'static>; 2]> {
     }
     let effect = match table.style.kind {
         _ if keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_none() => return None,
-        TableKind::Panes if view.ui.focused_pane() == Pane::Logs => " shows all",
+        TableKind::Panes if view.ui.selection.focused_pane() == Pane::Logs => " shows all",
         TableKind::Presenter if view.shows().zoom_hints && !table.offers_zoom(view) => {
             " shows only the logs"
         }
@@ -136,7 +136,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         let end = if columns(&text) > width { "" } else { " " };
         Some(Line::from(Span::styled(format!(" {text}{end}"), style)))
     };
-    if view.ui.on_entry && view.shows().explanations {
+    if view.ui.selection.is_on_entry() && view.shows().explanations {
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
     let checks = view.comparison();

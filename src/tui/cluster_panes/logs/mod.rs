@@ -32,8 +32,9 @@ use crate::raft::node::Event;
 use crate::session::RequestRecord;
 use crate::sim::cluster::event::{Fact, Outcome, RequestId};
 use crate::sim::explain::why::WhyQuestion;
+use crate::tui::features::causes::state::Subject;
 use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
-use crate::tui::state::{Pane, Subject, Ui};
+use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
@@ -42,10 +43,9 @@ use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, newest_or, wo
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 pub(crate) use style::TableKind;
+use style::{TableStyle, WIDTH_FOR_TITLES};
 use table::Table;
 use zoomed::ZoomedLogs;
-
-use style::{TableStyle, WIDTH_FOR_TITLES};
 
 pub const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
@@ -60,7 +60,7 @@ pub const PANE: PaneRow = PaneRow {
     draw: |view, area, buffer| Table::new(view, TableKind::Panes, area).draw(view, buffer),
     hit,
     go: apply_motion,
-    details: |view| if view.ui.on_entry { details::entry(view) } else { None },
+    details: |view| if view.ui.selection.is_on_entry() { details::entry(view) } else { None },
     why: |view| match view.chosen_index() {
         Some(index) => {
             Subject::Question(WhyQuestion::NotCommitted(index, Some(view.selected().id())))
@@ -84,21 +84,23 @@ fn apply_motion(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) 
         if motion.is_sideways() {
             return move_selection(ui, motion, node_count);
         }
-        let enters_log = !ui.on_entry && extent.count > 0;
-        ui.on_entry |= enters_log;
+        let enters_log = !ui.selection.is_on_entry() && extent.count > 0;
+        if enters_log {
+            ui.selection.set_on_entry(true);
+        }
         return ui.scroll(motion, extent) || enters_log;
     }
-    if !ui.on_entry {
+    if !ui.selection.is_on_entry() {
         if !motion.is_sideways() {
             return move_selection(ui, motion, node_count);
         }
-        ui.on_entry = motion == Motion::Right && extent.count > 0;
-        return ui.on_entry;
+        ui.selection.set_on_entry(motion == Motion::Right && extent.count > 0);
+        return ui.selection.is_on_entry();
     }
     match motion {
         Motion::Up | Motion::Down => move_selection(ui, motion, node_count),
         Motion::Left if ui.pane_scroll(Pane::Logs).cursor == 0 => {
-            ui.on_entry = false;
+            ui.selection.set_on_entry(false);
             true
         }
         _ => ui.scroll(motion, extent),
@@ -107,12 +109,12 @@ fn apply_motion(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) 
 
 /// Selects a different server. Returns whether the selection moved.
 fn move_selection(ui: &mut Ui, motion: Motion, node_count: usize) -> bool {
-    let mut scroll = Scroll { cursor: ui.selected.slot(), top: 0 };
+    let mut scroll = Scroll { cursor: ui.selection.server().slot(), top: 0 };
     let has_moved = scroll.go(motion, Extent { count: node_count, page: node_count });
     if !has_moved {
         return false;
     }
-    ui.select(NodeId::at_slot(scroll.cursor), node_count)
+    ui.selection.select(NodeId::at_slot(scroll.cursor), node_count)
 }
 
 /// Whether an event added the entry at this index to a log.
@@ -129,7 +131,7 @@ fn appends_entry(fact: &Fact, index: Index) -> bool {
 const LOGO_WIDTH_MIN: u16 = 28;
 
 fn is_zoomed(ui: &Ui) -> bool {
-    ui.zoom && ui.pane_in_use() == Pane::Logs
+    ui.display.is_zoomed() && ui.pane_in_use() == Pane::Logs
 }
 
 fn extent(view: &View<'_>, area: Rect) -> Extent {
@@ -153,7 +155,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
 /// True if the cursor is on an entry. Also true if the Logs title is too narrow for the caption and the client line is
 /// not needed: it is empty, or has only finished writes during a consistency check.
 fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
-    let is_entry_selected = view.ui.on_entry && view.shows().viewpoint.is_none();
+    let is_entry_selected = view.ui.selection.is_on_entry() && view.shows().viewpoint.is_none();
     let can_be_hidden = |record: &&RequestRecord| {
         view.repair_checks().is_some()
             && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
@@ -179,7 +181,7 @@ pub(crate) fn draw_panes(
         return;
     }
     if is_zoomed(view.ui) {
-        let text = if view.ui.on_entry && view.shows().viewpoint.is_none() {
+        let text = if view.ui.selection.is_on_entry() && view.shows().viewpoint.is_none() {
             words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
         } else {
             "Up and Down scroll, z returns".to_owned()

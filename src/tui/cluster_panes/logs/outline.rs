@@ -134,7 +134,7 @@ fn mentioned(view: &View<'_>) -> Vec<RangeInclusive<Index>> {
 
 /// The index under the cursor, and the page around it. The cursor also follows the event selected in the Why pane.
 fn cursor(view: &View<'_>, style: &TableStyle) -> Option<(Index, RangeInclusive<Index>)> {
-    if !view.ui.on_entry && view.highlighted_event().is_none() {
+    if !view.ui.selection.is_on_entry() && view.highlighted_event().is_none() {
         return None;
     }
     let extent = extent(view, style.logs_width(), style.shape);

@@ -158,7 +158,10 @@ impl<'a> StoreStrip<'a> {
         if count == 0 || differing == Some(0) {
             let keys = hidden_keys(count, width);
             // The presenter view has no title above the store, and "+1 key" alone would seem to mean a new key.
-            if view.ui.presents && count > 0 && !shown.iter().any(|it| it.is_name_in_heading) {
+            if view.ui.display.presents()
+                && count > 0
+                && !shown.iter().any(|it| it.is_name_in_heading)
+            {
                 let wordings = [format!("store ({keys})"), format!("store (+{count})"), keys];
                 return words::first_that_fits(wordings, width);
             }
@@ -211,7 +214,7 @@ impl<'a> StoreStrip<'a> {
             return;
         } else if kind == TableKind::Presenter {
             "store".to_owned()
-        } else if !self.differing.is_empty() && !view.ui.is_running {
+        } else if !self.differing.is_empty() && !view.ui.clock.is_running() {
             // Explain the `◂` mark, but only while paused: with the clock running, it flickers too fast.
             let mut differing = view.seen_nodes().filter(|it| self.differing.contains(it.id()));
             let meaning = if differing.all(|node| self.lags(node)) { "lags" } else { "differs" };

@@ -60,7 +60,7 @@ impl TableStyle {
             return Self::for_repair(view, area);
         }
         let width = area.width;
-        let play_space = &view.ui.log_space;
+        let play_space = view.frame.log_space();
         let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
         let usual_strip_width = match width {
             _ if has_variables || kind == TableKind::LogsOnly => 0,
@@ -109,19 +109,19 @@ impl TableStyle {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
         let has_store_pane = if kind == TableKind::Presenter {
-            view.ui.stores
+            view.ui.display.shows_stores()
         } else {
-            view.ui.last_frame.has_store_pane()
+            view.frame.areas().has_store_pane
         };
         let is_crowded = !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE;
         let hides_store = is_crowded && !may_show_presets && !has_commands(view);
-        let strip_width = if has_store_pane || view.ui.last_frame.has_band || hides_store {
+        let strip_width = if has_store_pane || view.frame.areas().has_band || hides_store {
             0
         } else {
             spare_width.clamp(strip_width_min, usual_strip_width)
         };
         let lines = (area.height.saturating_sub(1) / cells(view.server_rows()))
-            .clamp(1, view.ui.last_frame.size_class().lines_per_server_max());
+            .clamp(1, view.frame.size_class().lines_per_server_max());
         let last_terms = view.seen_nodes().map(|node| node.log().last().term);
         let deleted_terms = view.deletions().filter_map(|it| Some(it.entry(it.last)?.term));
         let highest_term = last_terms.chain(deleted_terms).max().unwrap_or_default();
@@ -140,7 +140,7 @@ impl TableStyle {
 
     fn for_repair(view: &View<'_>, area: Rect) -> Self {
         let logs_only = Self::new(view, TableKind::LogsOnly, area);
-        let lines = view.ui.last_frame.size_class().lines_per_server_max();
+        let lines = view.frame.size_class().lines_per_server_max();
         Self {
             kind: TableKind::Repair,
             servers: ServerColumns::Symbol,
@@ -159,7 +159,7 @@ impl TableStyle {
 
 /// Whether the play or the user may have given any command, other than the placeholders of preset entries.
 fn has_commands(view: &View<'_>) -> bool {
-    if view.ui.log_space.has_requests || view.cluster.last_request().0 > 0 {
+    if view.frame.log_space().has_requests || view.cluster.last_request().0 > 0 {
         return true;
     }
     let setup = view.simulation.setup();

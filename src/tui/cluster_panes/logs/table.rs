@@ -59,7 +59,7 @@ impl<'a> Table<'a> {
             && shows.zoom_hints
             && shows.majority
             && shows.conflict_marks
-            && view.ui.receiver.is_none()
+            && view.ui.delivery.receiver().is_none()
             && matches!(keymap::meaning(key, view), Some(Ok((row, _))) if row.is(BindingId::Zoom))
     }
 

@@ -49,7 +49,7 @@ impl<'a> ZoomedLogs<'a> {
         let extent = extent(view, area);
         let scroll = view.ui.visible_scroll(Pane::Logs, extent);
         // A conflict stays in view until the user moves the cursor.
-        let conflict = outline::conflict(view).filter(|_| !view.ui.on_entry);
+        let conflict = outline::conflict(view).filter(|_| !view.ui.selection.is_on_entry());
         let pinned = conflict.iter().flat_map(|it| it.start().0..=it.end().0).take(extent.page);
         let page = (scroll.top..extent.count).take(extent.page).map(|it| it as u64 + 1);
         let indexes = page.chain(pinned).map(Index).collect::<BTreeSet<_>>().into_iter();

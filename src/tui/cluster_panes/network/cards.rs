@@ -86,7 +86,7 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
 
 /// Whether the ring is the whole picture, so that the cards must say what the servers' table otherwise would.
 fn stands_alone(view: &View<'_>) -> bool {
-    view.ui.scene.shown == Some(Scene::Election)
+    view.frame.scene() == Some(Scene::Election)
 }
 
 /// The size of the cards on a ring that stands alone. `None` if no such size fits.

@@ -163,7 +163,7 @@ impl MessageSign {
         }
         let signs = view.theme.signs;
         let is_heartbeat = flight.envelope.message.kind() == MessageKind::Heartbeat;
-        let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
+        let look = if view.ui.clock.is_running() { SignLook::MovingDot } else { SignLook::Dot };
         Self::with(Content::symbol(if is_heartbeat { signs.heartbeat } else { signs.free }), look)
     }
 

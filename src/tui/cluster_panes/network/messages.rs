@@ -74,7 +74,7 @@ pub(crate) fn hit(view: &View<'_>, list: Rect, position: Position) -> Option<usi
 
 /// The digit that a click in the list presses, while the user chooses a sender.
 pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
-    let receiver = view.ui.receiver?;
+    let receiver = view.ui.delivery.receiver()?;
     let list = match view.list_beside_ring(layout) {
         Some(area) => below_heading(area),
         None => split(view, layout.inner(Pane::Network)).list,
@@ -89,7 +89,7 @@ pub(crate) fn draw_beside_ring(
     area: Rect,
     buffer: &mut Buffer,
 ) {
-    let counter = if let Some(receiver) = view.ui.receiver {
+    let counter = if let Some(receiver) = view.ui.delivery.receiver() {
         format!("to {receiver}")
     } else {
         let count = view.message_count();
@@ -102,7 +102,7 @@ pub(crate) fn draw_beside_ring(
 }
 
 pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
-    if let Some(receiver) = view.ui.receiver {
+    if let Some(receiver) = view.ui.delivery.receiver() {
         inbox::draw_list(view, receiver, list, buffer);
         return;
     }

@@ -25,7 +25,8 @@ use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::facts::links::{FaultyLink, LinkFault};
 use crate::sim::explain::rpc::LostRpc;
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::state::{Pane, Subject};
+use crate::tui::features::causes::state::Subject;
+use crate::tui::state::Pane;
 use crate::tui::toolkit::dots::{Dots, Point};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::flights::{FlightPath, Rank};
@@ -178,9 +179,10 @@ fn flight_path(view: &View<'_>, flight: &InFlight) -> FlightPath {
 /// heartbeats and their replies would only distract, unless the user is choosing a message.
 fn drawn_flights<'a>(view: &View<'a>) -> impl Iterator<Item = &'a InFlight> {
     let ui = view.ui;
-    let is_at_stop = ui.rpcs.has_gone_to_milestone(view.simulation.history().here());
-    let is_choosing = view.is_in_message_list() || ui.receiver.is_some();
-    let omits_dots = ui.medium.slide().is_some() || (is_at_stop && !ui.is_running && !is_choosing);
+    let is_at_stop = ui.stepping.has_gone_to_milestone(view.simulation.history().here());
+    let is_choosing = view.is_in_message_list() || ui.delivery.receiver().is_some();
+    let omits_dots = ui.display.medium().slide().is_some()
+        || (is_at_stop && !ui.clock.is_running() && !is_choosing);
     let subject = view.subject_message().filter(|_| omits_dots);
     let kept = [subject.map(|it| it.flight.number), subject.and_then(SubjectMessage::reply)];
     // Only a later message shows a replay that an earlier one was lost, and a process that has ended gets none.

@@ -16,7 +16,7 @@ pub(crate) struct Regions {
 impl Regions {
     pub(crate) fn of(view: &View<'_>) -> Self {
         let typed =
-            view.ui.prompt.as_ref().map_or_else(Vec::new, |prompt| prompt.preview.groups.clone());
+            view.ui.prompt.get().map_or_else(Vec::new, |prompt| prompt.previewed_groups().to_vec());
         let is_preview = !typed.is_empty();
         let groups = if is_preview { typed } else { current_groups(view) };
         Self { order: seating_order(view.cluster.node_count(), &groups), groups, is_preview }

@@ -38,7 +38,7 @@ const OFFER_GAP: u16 = 2;
 /// the Now pane appeared.
 pub(crate) fn is_wanted(view: &View<'_>) -> bool {
     view.shows().advice
-        && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
+        && (is_readable(view.preferences.speed()) || !view.ui.clock.is_running())
         && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
         && view.simulation.violations().is_empty()
         // The keys that Now offers do not act on server processes.
@@ -139,7 +139,7 @@ fn all_sentences<'a>(
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
     let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
     let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();
-    (view.ui.is_running && is_current).then_some(report)
+    (view.ui.clock.is_running() && is_current).then_some(report)
 }
 
 /// How many whole sentences fit. A sentence is never clipped, because that could change its meaning.
@@ -161,7 +161,7 @@ fn placed_offers<'a>(
 ) -> Vec<(Offer, Range<u16>)> {
     let mut placed = Vec::new();
     // The keys mean something else while the footer waits for an answer.
-    if view.is_typing() || view.ui.receiver.is_some() || chaos_report(view).is_some() {
+    if view.is_typing() || view.ui.delivery.receiver().is_some() || chaos_report(view).is_some() {
         return placed;
     }
     let mut start = 1;
@@ -198,7 +198,7 @@ fn heading_offers(view: &View<'_>, width: u16) -> Vec<Offer> {
 /// The offer of the zoom for the heading of the list of messages, if that list hides the offer in this pane.
 fn offer_in_list(view: &View<'_>, layout: &Layout) -> Option<Offer> {
     let covers_pane = view.list_beside_ring(layout)?.y == layout.place(Pane::Now)?.area.y;
-    offers::zoom(view).filter(|_| covers_pane && view.ui.receiver.is_none())
+    offers::zoom(view).filter(|_| covers_pane && view.ui.delivery.receiver().is_none())
 }
 
 /// The caption for the heading of the list of messages.

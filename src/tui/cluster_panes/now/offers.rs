@@ -86,7 +86,8 @@ impl Offer {
             BindingId::Restart => server_to_restart(view) == Ok(server),
             BindingId::Write => {
                 // The majority may elect another leader while the user types.
-                let may_be_replaced = view.ui.is_running && !view.facts.reach.has_majority(server);
+                let may_be_replaced =
+                    view.ui.clock.is_running() && !view.facts.reach.has_majority(server);
                 view.cluster.leader() == Some(server)
                     && view.selected().role() != Some(Role::Leader)
                     && !may_be_replaced
@@ -129,7 +130,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     }
     let mut offers = Vec::new();
     // While the clock runs, these would come and go with the messages, and shift the others.
-    let is_paused = !view.ui.is_running;
+    let is_paused = !view.ui.clock.is_running();
     let has_next = is_paused && has_next_milestone(view, situation);
     if is_paused {
         offers.extend(has_next.then(|| Offer::new(BindingId::NextMilestone, "next")));
@@ -236,9 +237,9 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
 /// that pane, so a server's digit comes first.
 pub(super) fn zoom(view: &View<'_>) -> Option<Offer> {
     let digit = view.selected().id().min(NodeId(SERVERS_MAX));
-    let server = (view.ui.focused_pane() != Pane::Logs).then_some(digit);
-    let area = view.ui.last_frame.logs_area;
-    let is_offered = !view.ui.presents && logs::offers_zoom(view, TableKind::Panes, area);
+    let server = (view.ui.selection.focused_pane() != Pane::Logs).then_some(digit);
+    let area = view.frame.areas().logs_area;
+    let is_offered = !view.ui.display.presents() && logs::offers_zoom(view, TableKind::Panes, area);
     is_offered.then(|| Offer { server, ..Offer::new(BindingId::Zoom, ZOOM_LABEL) })
 }
 

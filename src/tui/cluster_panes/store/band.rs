@@ -197,7 +197,7 @@ fn hidden_notes(view: &View<'_>, key_count: usize, group_count: usize) -> Vec<St
         (0, _) => groups.clone(),
         _ => format!("{} and {groups}", words::count(key_count as u64, "key", "keys")),
     };
-    if !view.ui.medium.has_keys() {
+    if !view.ui.display.medium().has_keys() {
         return vec![format!("{hidden} hidden"), "some hidden".to_owned()];
     }
     let key = view.keymap.key_name(BindingId::Stores);

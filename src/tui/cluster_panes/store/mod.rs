@@ -11,8 +11,9 @@ use crate::raft::ids::NodeSet;
 use crate::raft::text::visible_bytes;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::WhyQuestion;
+use crate::tui::features::causes::state::Subject;
+use crate::tui::state::Pane;
 use crate::tui::state::layout::split_top;
-use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
@@ -102,12 +103,12 @@ fn equal_stores(view: &View<'_>) -> Vec<NodeSet> {
 
 /// Whether the user, or the current page of a play, has asked for this pane.
 fn is_asked_for(view: &View<'_>) -> bool {
-    view.ui.stores || view.simulation.shows_stores()
+    view.ui.display.shows_stores() || view.simulation.shows_stores()
 }
 
 /// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
-    if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
+    if !view.ui.display.shows_stores() && area.height < HEIGHT_FOR_REQUESTS {
         return split_top(area, area.height);
     }
     let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
@@ -119,7 +120,8 @@ fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     // The requests need two rows, with their heading. If the user asked for them, they get those rows even if the keys
     // must then scroll.
     let height_max = area.height.saturating_sub(2);
-    let has_room = height <= height_max || (view.ui.stores && height_max > HEADER_ROWS);
+    let has_room =
+        height <= height_max || (view.ui.display.shows_stores() && height_max > HEADER_ROWS);
     split_top(area, if has_room { height.min(height_max) } else { area.height })
 }
 
@@ -142,7 +144,7 @@ fn visible_keys<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'st
     let keys_from = |top: usize| -> Vec<_> {
         (top..top + extent.page).map_while(|row| Some((row, keys.in_row(row)?))).collect()
     };
-    if view.ui.focused_pane() == Pane::Store {
+    if view.ui.selection.focused_pane() == Pane::Store {
         let Scroll { cursor, top } = view.ui.visible_scroll(Pane::Store, extent);
         return Ok(VisibleKeys { keys: keys_from(top), count, cursor: Some(cursor) });
     }

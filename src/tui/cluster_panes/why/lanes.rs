@@ -19,13 +19,13 @@ pub(super) const FIRST_COLUMN: u16 = 6;
 
 /// The width of one lane in a pane of this width. `None` if no lanes are shown.
 pub(super) fn width(view: &View<'_>, pane_width: u16) -> Option<u16> {
-    let is_zoomed = view.ui.zoom && view.ui.focused_pane() == Pane::Why;
+    let is_zoomed = view.ui.display.is_zoomed() && view.ui.selection.focused_pane() == Pane::Why;
     // The Time pane already shows these lanes.
     let is_wanted = match view.diagram() {
         Some(diagram) => diagram != Pane::Time,
         None => view.shows().lanes,
     };
-    if !(is_zoomed || (is_wanted && view.ui.last_frame.size_class() == SizeClass::Full)) {
+    if !(is_zoomed || (is_wanted && view.frame.size_class() == SizeClass::Full)) {
         return None;
     }
     let node_count = view.cluster.node_count();

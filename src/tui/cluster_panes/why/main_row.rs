@@ -98,7 +98,7 @@ pub(super) enum MainRow<'a> {
 
 /// Whether the pane chooses the row of its cursor. It does until the user focuses the pane or moves the cursor.
 pub(super) fn is_automatic(view: &View<'_>) -> bool {
-    view.ui.follows_newest && view.ui.focused_pane() != Pane::Why
+    view.ui.causes.follows_newest() && view.ui.selection.focused_pane() != Pane::Why
 }
 
 /// Returns the main row among those from `first_row` on. `None` if there are none, or if the user chooses the row.
@@ -131,7 +131,7 @@ fn row_of_milestone<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>
     if let Some(words) = conclusion_words(view, main, &milestone.events) {
         let mut later = milestone.events.iter().skip_while(|it| !std::ptr::eq(**it, main));
         let next = later.find(|it| it.conclusion.is_none()).map(|it| it.event.id);
-        return (view.ui.filter == FeedFilter::Off).then_some(MainRow::Conclusion {
+        return (*view.ui.causes.filter() == FeedFilter::Off).then_some(MainRow::Conclusion {
             event: &main.event,
             words,
             next,
@@ -191,7 +191,7 @@ fn row_of_events<'a>(
         events.extend(step.iter().find(|event| is_wanted(event)));
     }
     // A filter asks for other events.
-    let is_shown = !events.is_empty() && view.ui.filter == FeedFilter::Off;
+    let is_shown = !events.is_empty() && *view.ui.causes.filter() == FeedFilter::Off;
     is_shown.then_some(MainRow::Unlisted(events))
 }
 

@@ -15,10 +15,11 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
+use crate::tui::features::causes::state::Subject;
 use crate::tui::feed::digest::is_routine;
 use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::FeedRow;
-use crate::tui::state::{Pane, Subject, Ui};
+use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Motion};
@@ -68,7 +69,7 @@ fn go(ui: &mut Ui, motion: Motion, _node_count: usize, extent: Extent) -> bool {
     if motion.is_sideways() {
         return false;
     }
-    ui.follows_newest = false;
+    ui.causes.set_follows_newest(false);
     ui.scroll(motion, extent)
 }
 
@@ -142,12 +143,12 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     let name = lanes::width(view, width).map(|lane_width| name_with_lanes(view, lane_width));
     let row_count = view.rows().len();
     let newer_count = row_count.saturating_sub(view.ui.pane_cursor(Pane::Why, row_count) + 1);
-    if newer_count > 0 && !view.ui.follows_newest {
+    if newer_count > 0 && !view.ui.causes.follows_newest() {
         let counter =
             Line::styled(format!(" F follow: {newer_count} newer {down} "), theme.badge());
         return Heading { name, counts: counter, ..Heading::default() };
     }
-    let filter = view.ui.filter.to_string();
+    let filter = view.ui.causes.filter().to_string();
     let earlier_count = first_row(view);
     let counter = if !filter.is_empty() {
         format!("filter: {filter}")
@@ -179,15 +180,19 @@ fn rows(view: &View<'_>, area: Rect) -> Extent {
 fn first_row(view: &View<'_>) -> usize {
     let setup_end = view.shows().events_after;
     if setup_end == EventId::default()
-        || view.ui.focused_pane() == Pane::Why
-        || view.ui.walk.is_some()
+        || view.ui.selection.focused_pane() == Pane::Why
+        || view.ui.causes.walk_event().is_some()
     {
         return 0;
     }
     let feed = view.simulation.feed();
     let is_setup = |row: &FeedRow| feed.get(row.newest).is_some_and(|event| event.id <= setup_end);
     let first = view.rows().iter().take_while(|row| is_setup(row)).count();
-    if view.ui.follows_newest { first } else { first.min(view.ui.pane_scroll(Pane::Why).cursor) }
+    if view.ui.causes.follows_newest() {
+        first
+    } else {
+        first.min(view.ui.pane_scroll(Pane::Why).cursor)
+    }
 }
 
 /// A row, wrapped for drawing.
@@ -229,7 +234,7 @@ impl<'a> WrappedRow<'a> {
             .explaining(key_event.flatten());
         let second_line = if shows_reason { step_words.second_line() } else { None };
         // A user who has moved the cursor to a row always gets its reason.
-        let shows_requirements = view.shows().requirements || !view.ui.follows_newest;
+        let shows_requirements = view.shows().requirements || !view.ui.causes.follows_newest();
         let second_line = second_line
             .filter(|line| shows_requirements || !line.states_requirement)
             .unwrap_or_default();
@@ -330,14 +335,14 @@ impl<'a> VisibleRows<'a> {
             area,
             cursor,
             free_lines: usize::from(area.height),
-            explains_next_deletion: view.ui.follows_newest,
+            explains_next_deletion: view.ui.causes.follows_newest(),
         };
         match main_row {
             Some(MainRow::Listed(cursor)) => {
                 // A routine event, such as a late vote, would only distract from the main row.
                 let is_notable = |index: &usize| {
                     let step = events_of(view, &view.rows()[*index]);
-                    view.ui.filter != FeedFilter::Off || !step.into_iter().all(is_routine)
+                    *view.ui.causes.filter() != FeedFilter::Off || !step.into_iter().all(is_routine)
                 };
                 let later = (cursor + 1..extent.count).rev().filter(is_notable);
                 let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());
@@ -424,8 +429,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let visible = VisibleRows::of(view, area);
     let tick_column_width = tick_column_width(view, area.width);
     // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
-    let marks_cursor =
-        !view.ui.follows_newest || (theme.row().bg.is_none() && view.subject_link().is_some());
+    let marks_cursor = !view.ui.causes.follows_newest()
+        || (theme.row().bg.is_none() && view.subject_link().is_some());
     let first_recent = first_recent_event(view);
     let mut is_recent = false;
     let mut line = 0;

@@ -1,6 +1,5 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
-use crate::sim::check::Violation;
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
@@ -15,7 +14,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// The violations: which server caused them, and which rules are off.
 pub(crate) fn sheet(view: &View<'_>) -> Sheet {
-    let violations: &[Violation] = view.ui.alarm.as_ref().map_or(&[], |alarm| &alarm.broken);
+    let violations = view.ui.alarm.violations();
     let name = match violations {
         [] => String::new(),
         [only] => format!("VIOLATED {}", only.invariant),
@@ -25,7 +24,7 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
     }
-    if view.ui.alarm.as_ref().is_some_and(|alarm| alarm.has_cancelled_command) {
+    if view.ui.alarm.open.as_ref().is_some_and(|alarm| alarm.has_cancelled_command) {
         sheet.text("Your command has ended early.");
     }
     // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.

@@ -29,7 +29,7 @@ fn sheet(view: &View<'_>) -> Sheet {
 /// The alarm's invariant, or the one under the cursor of the list.
 pub(super) fn selected_invariant(ui: &Ui) -> Option<Invariant> {
     match ui.top_pane()? {
-        Pane::Alarm => ui.alarm.as_ref()?.broken.first().map(|violation| violation.invariant),
+        Pane::Alarm => ui.alarm.violations().first().map(|violation| violation.invariant),
         Pane::Invariants => {
             INVARIANTS.get(ui.pane_scroll(Pane::Invariants).cursor).map(|row| row.name)
         }

@@ -3,10 +3,11 @@
 //!
 //! [`BranchLayout`] computes the positions.
 
+use super::state::BranchTree;
 use crate::sim::history::{BranchId, History, Moment};
 use crate::sim::play::verbs::instruction_text;
 use crate::tui::state::layout::{split_left, split_top};
-use crate::tui::state::{Mode, Pane};
+use crate::tui::state::{Mode, Overlay, Pane};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
@@ -68,7 +69,7 @@ pub(super) fn branches_in_order(history: &History) -> Vec<BranchId> {
 
 /// The lines of the comparison with the branch under the cursor. Empty if none was requested.
 fn shown_comparison<'a>(view: &View<'a>) -> &'a [String] {
-    match &view.ui.opened.comparison {
+    match tree(view).and_then(|tree| tree.comparison.as_ref()) {
         Some((branch, lines)) if selected_branch(view) == Some(*branch) => lines,
         _ => &[],
     }
@@ -358,8 +359,10 @@ fn draw_connectors(view: &View<'_>, layout: &BranchLayout, top: usize, buffer: &
 /// The badge with the leader at the end of a branch, or its last tick if the leader was not looked up.
 fn end_badge(view: &View<'_>, branch: &BranchRow) -> Line<'static> {
     let theme = view.theme;
-    let Some(branch_end) =
-        view.ui.opened.ends.iter().find(|branch_end| branch_end.end == branch.end)
+    let Some(branch_end) = tree(view)
+        .into_iter()
+        .flat_map(|tree| &tree.ends)
+        .find(|branch_end| branch_end.end == branch.end)
     else {
         return Line::styled(format!("to tick {}", branch.last_tick), theme.label());
     };
@@ -388,4 +391,8 @@ fn description(view: &View<'_>, branch: &BranchRow) -> String {
         ". Enter goes to its end, c compares that with this moment"
     };
     format!("{}: {actions}, to tick {}{hint}.", branch.name, branch.last_tick)
+}
+
+fn tree<'a>(view: &View<'a>) -> Option<&'a BranchTree> {
+    if let Overlay::Branches(tree) = view.ui.overlay()? { Some(tree) } else { None }
 }

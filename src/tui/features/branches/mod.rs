@@ -3,27 +3,29 @@
 mod comparison;
 pub(crate) mod draw;
 pub(crate) mod keys;
+pub mod state;
 
 use crate::session::why::facts_of;
 use crate::sim::explain::facts::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
 use crate::tui::state::layout::below_heading;
-use crate::tui::state::{App, BranchEnd, Pane};
+use crate::tui::state::{App, Overlay, Pane};
 use crate::tui::toolkit::wrap::wrap_hanging;
 use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::sheet::footer_text_width;
 use draw::{BranchLayout, HANGING_INDENT, branches_in_order, selected_branch, visible_line_count};
 use ratatui::layout::Rect;
+use state::{BranchEnd, BranchTree};
 
 /// Only this many of the newest branches show a leader, because finding it means replaying to the branch's end.
 const REPLAYED_BRANCHES_MAX: usize = 16;
 
 pub(crate) fn open(app: &mut App) {
-    app.ui.open_pane(Pane::Branches);
     let history = app.simulation.history();
     let branches = branches_in_order(history);
     let newest = branches.iter().rev().take(REPLAYED_BRANCHES_MAX);
-    app.ui.opened.ends = newest.filter_map(|branch| branch_end(history, *branch)).collect();
+    let ends = newest.filter_map(|branch| branch_end(history, *branch)).collect();
+    app.ui.open_overlay(Overlay::Branches(BranchTree { ends, comparison: None }));
 
     let current = history.here().branch;
     let is_at_end = history.here() == history.end_of(current);
@@ -41,7 +43,7 @@ pub(crate) fn open(app: &mut App) {
 pub(crate) fn go_to_selected(app: &mut App) -> KeyResult {
     let branch = selected_branch(&app.view()).ok_or("choose a branch first")?;
     app.ui.close_overlay();
-    app.ui.alarm = None;
+    app.ui.alarm.close();
     let outcome = app.simulation.go_to_branch(branch);
     app.report_travel(outcome);
     Ok(())
@@ -51,12 +53,13 @@ pub(crate) fn go_to_selected(app: &mut App) -> KeyResult {
 /// current one.
 pub(crate) fn compare_selected(app: &mut App) -> KeyResult {
     let branch = selected_branch(&app.view()).ok_or("choose a branch first")?;
-    let footer = match app.layout.reading_area {
+    let footer = match app.frame.layout().reading_area {
         Some(area) => BranchLayout::new(&app.view(), below_heading(area)).footer,
         None => Rect::ZERO,
     };
     // Pressing the key again shows the lines that did not fit.
-    if let Some((compared_branch, lines)) = &mut app.ui.opened.comparison
+    if let Some(Overlay::Branches(tree)) = app.ui.overlay_mut()
+        && let Some((compared_branch, lines)) = &mut tree.comparison
         && *compared_branch == branch
     {
         let visible_count = visible_line_count(lines, footer.height);
@@ -66,7 +69,11 @@ pub(crate) fn compare_selected(app: &mut App) -> KeyResult {
         }
     }
     match comparison_lines(app, branch, footer_text_width(footer)) {
-        Ok(lines) => app.ui.opened.comparison = Some((branch, lines)),
+        Ok(lines) => {
+            if let Some(Overlay::Branches(tree)) = app.ui.overlay_mut() {
+                tree.comparison = Some((branch, lines));
+            }
+        }
         Err(error) => app.report_travel(Err(error)),
     }
     Ok(())

@@ -3,7 +3,8 @@
 
 use super::key_list::HelpLine;
 use super::search::{self, HelpAction, HelpItem};
-use crate::tui::state::{HelpPage, Mode, Pane};
+use super::state::{Help, HelpPage};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::Extent;
@@ -38,7 +39,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Help",
     modes: &[Mode::Of(Pane::Help), Mode::Everywhere],
     title: |view, width| {
-        let (_, after_cursor) = view.ui.help.split_search(&view.ui.opened.typed);
+        let (_, after_cursor) = view.ui.help().map(Help::split_search).unwrap_or_default();
         let caption = match (visible_search(view, width), after_cursor) {
             ("", "") => {
                 let hints = [
@@ -75,7 +76,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// The search text before the cursor, cut at its start to fit a heading of this width.
 fn visible_search<'a>(view: &View<'a>, width: u16) -> &'a str {
-    let (before_cursor, _) = view.ui.help.split_search(&view.ui.opened.typed);
+    let (before_cursor, _) = view.ui.help().map(Help::split_search).unwrap_or_default();
     tail(before_cursor, width.saturating_sub(SEARCH_COLUMN + 3))
 }
 
@@ -93,7 +94,7 @@ fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
 
 /// The lines for the search.
 pub(super) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
-    let mut items = search::lines(&view.ui.opened.typed, &view.without_overlays());
+    let mut items = search::lines(super::typed(view.ui), &view.without_overlays());
     if view.theme.is_ascii() {
         for answer in items.iter_mut().filter_map(|item| item.answer.as_mut()) {
             *answer = view.theme.drawn(&answer.replace('§', "section "));
@@ -103,7 +104,7 @@ pub(super) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
 }
 
 fn shows_essentials(view: &View<'_>) -> bool {
-    view.ui.help.page() == HelpPage::Main && view.ui.opened.typed.trim().is_empty()
+    super::page(view.ui) == HelpPage::Main && super::typed(view.ui).trim().is_empty()
 }
 
 /// The layout of the items in columns. No item is split between two columns.
@@ -227,7 +228,7 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
 
 /// The text at the bottom of the help while this item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
-    let esc_hint = match view.ui.help.page() {
+    let esc_hint = match super::page(view.ui) {
         HelpPage::Choice(_) => "Esc goes back to the choices.",
         _ => "Esc closes the help.",
     };

@@ -1,6 +1,6 @@
 //! The keys of the help, besides those that type a search.
 
-use crate::tui::state::HelpPage;
+use super::state::HelpPage;
 use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const OPEN: KeyBinding = row(
@@ -27,7 +27,7 @@ pub(crate) const CLOSE: KeyBinding = row(
 
 pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = help_row(
     &[char_key('*', super::toggle_all_keys)],
-    Unless("all keys", |view| view.ui.help.page() == HelpPage::AllKeys, "fewer keys"),
+    Unless("all keys", |view| super::page(view.ui) == HelpPage::AllKeys, "fewer keys"),
 )
 .help("list all keys; press again for the essential ones")
 .footer(1);

@@ -28,9 +28,10 @@ pub(crate) fn effect_of(app: &App, key: Key, position: Position) -> ClickEffect 
     let view = app.view();
     let binding = keymap::topmost_binding(key, &view).filter(|_| view.open_choices().is_some());
     let Some((binding, _)) = binding else { return ClickEffect::Press };
-    let selected = app.ui.choice_cursor.selected();
+    let selected = app.ui.lesson.selected_answer();
     if binding.is(BindingId::AnswerQuestion) {
-        let is_on_answer = app.layout.reading_area.is_some_and(|area| area.contains(position));
+        let is_on_answer =
+            app.frame.layout().reading_area.is_some_and(|area| area.contains(position));
         return match ANSWER_LETTERS.iter().position(|it| KeyCode::Char(*it) == key.code) {
             Some(answer) if is_on_answer && selected == Some(answer) => ClickEffect::Score,
             Some(answer) if is_on_answer => ClickEffect::Select(answer),
@@ -47,11 +48,16 @@ pub(crate) fn effect_of(app: &App, key: Key, position: Position) -> ClickEffect 
     }
 }
 
+pub(crate) fn select_answer(app: &mut App, answer: usize) {
+    app.ui.status.clear();
+    app.ui.lesson.selected_answer = Some(answer);
+}
+
 /// Call this after scrolling, so that no click can confirm an answer that is out of view.
 pub(crate) fn deselect_hidden_answer(app: &mut App) {
-    if let (Some(pane), Some(answer)) = (app.ui.top_pane(), app.ui.choice_cursor.selected())
+    if let (Some(pane), Some(answer)) = (app.ui.top_pane(), app.ui.lesson.selected_answer())
         && !is_choice_visible(app, pane, answer)
     {
-        app.ui.choice_cursor.clear();
+        app.ui.lesson.deselect_answer();
     }
 }

@@ -95,7 +95,7 @@ fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
     };
     if let Some(position) = position
         && !has_acted
-        && let Some((solution_position, solution)) = &view.ui.model
+        && let Some((solution_position, solution)) = &view.ui.lesson.model
         && *solution_position == position
     {
         let mut lines = solution.lines().map(words::escaped);
@@ -127,7 +127,7 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
                 .current_milestone()
                 .map(|it| view.caption_with_remarks(&it))
                 .unwrap_or_default();
-            if view.ui.medium.slide().is_none() {
+            if view.ui.display.medium().slide().is_none() {
                 rows.push(SheetRow::Text("This is where the run ended.".to_owned()));
             }
             rows
@@ -177,7 +177,7 @@ fn question_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let Some(question) = simulation.quiz().question(position) else { return rows };
     rows.extend(choice_rows(view, question.choices.iter().map(|choice| &*choice.text)));
     // In the presenter view, the guess is the audience's vote. If it is wrong, show why at once.
-    if view.ui.presents
+    if view.ui.display.presents()
         && let Some(guess) = simulation.quiz().guess_at(position)
         && let Some(choice) = question.choices.get(guess)
     {
@@ -209,7 +209,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     // Refute all wrong answers if there is no single guess: in front of an audience, or if the reader skipped the
     // question.
     let shows_all_replies =
-        view.ui.presents || simulation.narrator().chapter().is_some() || guess.is_none();
+        view.ui.display.presents() || simulation.narrator().chapter().is_some() || guess.is_none();
 
     let right_mark = if is_right { format!("{} ", view.theme.signs.yes) } else { String::new() };
     let letter = match simulation.quiz().question_answered_by(position) {
@@ -221,7 +221,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let mut rows = Vec::new();
     rows.extend(question_reminder(simulation, position));
     rows.extend(pointing_paragraphs(view, &format!("{right_mark}{letter}{text}")));
-    if !view.ui.presents
+    if !view.ui.display.presents()
         && let Some(reminder) = pending_guess_reminder(simulation, position)
     {
         rows.push(SheetRow::blank());
@@ -230,7 +230,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     if shows_all_replies {
         rows.extend(reply_rows(simulation, position, guess));
     }
-    if let Some(score) = score::text(view).filter(|_| !view.ui.presents) {
+    if let Some(score) = score::text(view).filter(|_| !view.ui.display.presents()) {
         rows.extend([SheetRow::blank(), SheetRow::Text(score)]);
     }
     rows
@@ -328,7 +328,7 @@ fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
         // Leaving a play normally switches timers and no-ops on, but not in runs saved by older versions.
         "You left the play"
     };
-    let clock_verb = if view.ui.is_running { "stop" } else { "run" };
+    let clock_verb = if view.ui.clock.is_running() { "stop" } else { "run" };
     let mut rows = vec![SheetRow::Bright(format!(
         "{situation}. Press n to return, or space to {clock_verb} the clock."
     ))];

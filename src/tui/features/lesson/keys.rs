@@ -71,7 +71,7 @@ pub(crate) const CONFIRM_ANSWER: KeyBinding = row(
 .within(&[Mode::Question])
 .refusal(|view| {
     refuse_if(
-        view.ui.choice_cursor.selected().is_none(),
+        view.ui.lesson.selected_answer().is_none(),
         "answer first: press a letter, or select with the arrows; n skips",
     )
 })
@@ -183,14 +183,13 @@ pub(crate) fn shows_story_page(view: &View<'_>) -> bool {
                 Page::Introduction | Page::Text(_) | Page::Question(_) | Page::Reply(_)
             )
     });
-    is_part_of_story && !view.ui.text.is_closed
+    is_part_of_story && !view.ui.lesson.is_closed()
 }
 
 pub(crate) fn shows_choices(view: &View<'_>) -> bool {
     view.open_choices().is_some()
         && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
-        && !view.ui.zoom
-        && !view.ui.logs_only
+        && !view.ui.display.is_reduced()
 }
 
 fn is_task_done(view: &View<'_>) -> bool {
@@ -210,11 +209,11 @@ fn no_next_statement(view: &View<'_>) -> Option<&'static str> {
 /// The message for an answer key when no question is open.
 fn no_question_open(view: &View<'_>) -> &'static str {
     let has_text = !matches!(view.simulation.page(), None | Some(Page::LeftStory | Page::Task(_)));
-    if view.ui.has_answered {
+    if view.ui.lesson.has_answered() {
         "your answer is noted: n goes on"
     } else if has_text || view.top_pane() == Some(Pane::Be) {
         "no question is open now: n goes on"
-    } else if view.ui.is_running {
+    } else if view.ui.clock.is_running() {
         "no question is open now: the clock is running"
     } else {
         "no question is open now: space runs the clock"
@@ -229,27 +228,36 @@ pub(crate) fn page_key(app: &App, key: Key) -> Option<Key> {
         return None;
     }
     let (ui, view) = (&app.ui, app.view());
-    if !view.key_modes().contains(&Mode::Play) || ui.opened.pane.is_some() || ui.zoom {
+    if !view.key_modes().contains(&Mode::Play)
+        || ui.overlay_pane().is_some()
+        || ui.display.is_zoomed()
+    {
         return None;
     }
     let turns_page = if shows_choices(&view) {
         // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
         // clicker has no other keys.
         let is_on_last =
-            ui.choice_cursor.selected().map(|answer| answer + 1) == view.open_choices();
-        if is_forward { ui.presents && is_on_last } else { ui.choice_cursor.selected().is_none() }
+            ui.lesson.selected_answer().map(|answer| answer + 1) == view.open_choices();
+        if is_forward {
+            ui.display.presents() && is_on_last
+        } else {
+            ui.lesson.selected_answer().is_none()
+        }
     } else {
         // A stray arrow must not take the user away from their own experiment.
         let is_reading = ui.is_on_text() || app.simulation.narrator().is_in_play();
         is_reading
-            && match ui.focused_pane() {
+            && match ui.selection.focused_pane() {
                 Pane::Why => false,
-                Pane::Logs if ui.on_entry => false,
+                Pane::Logs if ui.selection.is_on_entry() => false,
                 Pane::Logs if is_forward => {
-                    ui.is_text_focused || ui.presents || view.last_index().0 == 0
+                    ui.selection.is_text_focused()
+                        || ui.display.presents()
+                        || view.last_index().0 == 0
                 }
                 Pane::Logs | Pane::Network | Pane::Store => true,
-                _ => ui.is_text_focused,
+                _ => ui.selection.is_text_focused(),
             }
     };
     let binding = if is_forward { BindingId::NextPage } else { BindingId::PreviousPage };

@@ -5,11 +5,11 @@
 
 pub(crate) mod clicks;
 pub(crate) mod draw;
-pub(crate) mod hand_in;
 pub(crate) mod keys;
 pub(crate) mod questions;
 pub(crate) mod score;
 mod solution;
+pub mod state;
 mod task_rows;
 pub(crate) mod tasks;
 
@@ -18,12 +18,13 @@ use crate::session::course::practice::Problem;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
 use crate::tui::features::{alarm, milestones, role_play};
-use crate::tui::state::{App, Pane, TextState};
+use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, prose};
 use solution::solution_steps;
+use state::{TextState, WarnedKey};
 
 /// The message at the end of a play.
 pub(crate) const AT_END: &str = "this is the end of the play: R goes back, L lists more";
@@ -47,24 +48,25 @@ pub(crate) const LAYER: Layer = Layer {
 /// closed.
 pub(crate) fn sync_text(app: &mut App) {
     let page = app.simulation.page();
-    if page == app.ui.text.page {
+    if page == app.ui.lesson.page() {
         return;
     }
     let previous = std::mem::replace(
-        &mut app.ui.text,
+        &mut app.ui.lesson.text,
         TextState { page, since: app.now, ..TextState::default() },
     );
-    app.ui.text.holds_up = previous.holds_up;
+    app.ui.lesson.text.holds_up = previous.holds_up;
     // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
     // play.
-    app.ui.text.is_closed = app.ui.log_panes.demonstrates_answer && page == Some(Page::LeftStory);
-    app.ui.choice_cursor.clear();
+    app.ui.lesson.text.is_closed =
+        app.ui.what_if.demonstrates_answer() && page == Some(Page::LeftStory);
+    app.ui.lesson.deselect_answer();
     for pane in [Pane::Text, Pane::Alarm] {
         *app.ui.pane_scroll_mut(pane) = Scroll::default();
     }
-    app.ui.is_text_focused = !matches!(page, Some(Page::LeftStory | Page::Task(_)));
+    app.ui.selection.set_text_focused(!matches!(page, Some(Page::LeftStory | Page::Task(_))));
     if previous.reason.is_some() {
-        app.ui.follows_newest = true;
+        app.ui.causes.set_follows_newest(true);
     }
     questions::select_deciding_event(app);
     app.simulation.note_page_as_seen();
@@ -75,11 +77,11 @@ pub(crate) fn sync_text(app: &mut App) {
 
 /// Selects the first server that the play's text names, so that it is easy to find.
 fn select_server_named_in_text(app: &mut App) {
-    let is_text_of_play = app.ui.text.page.is_some_and(|page| {
+    let is_text_of_play = app.ui.lesson.page().is_some_and(|page| {
         !page.is_animation() && !matches!(page, Page::Own(_) | Page::LeftStory)
     });
     let narrator = app.simulation.narrator();
-    if !is_text_of_play || app.ui.played.is_some() || narrator.is_saved_run() {
+    if !is_text_of_play || app.ui.role_play.played().is_some() || narrator.is_saved_run() {
         return;
     }
     let Some(text) = app.simulation.page_text() else { return };
@@ -87,7 +89,7 @@ fn select_server_named_in_text(app: &mut App) {
     // In a lecture, the audience's suggestions are tried on the leader.
     let leader = app.simulation.view().leader().filter(|_| is_lecture);
     if let Some(server) = leader.or_else(|| prose::first_server_named(text)) {
-        app.ui.select(server, app.simulation.view().node_count());
+        app.ui.selection.select(server, app.simulation.view().node_count());
     }
 }
 
@@ -114,7 +116,7 @@ pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
     }
     app.check_idle()?;
     let is_question_closed =
-        app.simulation.page().is_some_and(Page::waits) && app.ui.text.is_closed;
+        app.simulation.page().is_some_and(Page::waits) && app.ui.lesson.is_closed();
     pause_for_text(app);
     if is_question_closed {
         questions::warn_at_task(app);
@@ -149,7 +151,7 @@ fn start_playing_to_next_text(app: &mut App) {
                 app.finish_animation();
             }
         }
-        Ok(NextText::Back) => app.ui.say("back in the play, where you left it"),
+        Ok(NextText::Back) => app.ui.status.say("back in the play, where you left it"),
         Ok(NextText::End) => end_play(app),
         Err(error) => app.report_travel(Err(error)),
     }
@@ -179,26 +181,26 @@ fn describe_solution(app: &App, attempt: &Attempt<'_>) -> Option<String> {
 /// Shows the play's own solution to the task, because the play continues from that solution.
 fn show_solution(app: &mut App, solution: String, is_solved_differently: bool) {
     if is_solved_differently {
-        app.ui.say("B lists the branches: your own path is there");
+        app.ui.status.say("B lists the branches: your own path is there");
     }
     if let Some(next_text_position) = app.simulation.page().and_then(Page::animation_target) {
-        app.ui.model = Some((next_text_position, solution));
+        app.ui.lesson.model = Some((next_text_position, solution));
     } else if let Some((introduction, steps)) = solution.split_once('\n') {
-        app.ui.say(format!("{introduction} {}.", steps.replace('\n', ", ")));
+        app.ui.status.say(format!("{introduction} {}.", steps.replace('\n', ", ")));
     } else {
-        app.ui.say(solution);
+        app.ui.status.say(solution);
     }
 }
 
 /// Handles "next" at the end of a play. A second press opens the next lesson, but a held key does not.
 fn end_play(app: &mut App) {
-    let ended_at = *app.ui.text.ended.get_or_insert(app.now);
+    let ended_at = *app.ui.lesson.text.ended.get_or_insert(app.now);
     let has_seen_end = app.now >= ended_at.saturating_add(SEEN_MIN);
     if let Some(attempt) = app.simulation.attempt()
         && !attempt.has_solution()
         && let Some(task_state) = attempt.state()
     {
-        app.ui.say(match task_state {
+        app.ui.status.say(match task_state {
             TaskState::Done { .. } => "goal reached: W saves your hand-in",
             _ => "no solution comes with this exercise",
         });
@@ -207,16 +209,16 @@ fn end_play(app: &mut App) {
     } else if has_seen_end && let Some(next) = next_problem(app) {
         app.open_play(&next.to_string());
     } else {
-        app.ui.say(end_of_play_message(app));
+        app.ui.status.say(end_of_play_message(app));
     }
 }
 
 /// Reports that the play's last statement has run. Its last text may have come earlier.
 pub(crate) fn report_end_of_play(app: &mut App) {
-    let is_announced = app.ui.say_as_fallback(end_of_play_message(app));
+    let is_announced = app.ui.status.say_as_fallback(end_of_play_message(app));
     // The next key may open the next lesson only if the user has been told that this one is over.
     if is_announced {
-        app.ui.text.ended = Some(app.now);
+        app.ui.lesson.text.ended = Some(app.now);
     }
 }
 
@@ -226,7 +228,7 @@ fn end_of_play_message(app: &App) -> String {
     }
     match next_lesson(app).and_then(ShippedPlay::open) {
         Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
-        None if app.ui.log_panes.demonstrates_answer => {
+        None if app.ui.what_if.demonstrates_answer() => {
             "this is the end of the play: X returns to the answers".to_owned()
         }
         None if has_finished_play(app) => {
@@ -243,7 +245,7 @@ fn end_of_play_message(app: &App) -> String {
 pub(crate) fn has_finished_play(app: &App) -> bool {
     let narrator = app.simulation.narrator();
     let is_at_end = narrator.is_in_play() && narrator.next_statement().is_none();
-    is_at_end && !narrator.is_saved_run() && !app.earlier_runs.is_empty()
+    is_at_end && !narrator.is_saved_run() && !app.runs.earlier().is_empty()
 }
 
 fn next_lesson(app: &App) -> Option<&'static ShippedPlay> {
@@ -278,8 +280,8 @@ fn step_narration(app: &mut App, direction: Direction) {
     milestones::show_milestone(app);
     let result = app.simulation.turn_saved_page(direction == Direction::Back);
     match result {
-        Ok(None) => app.ui.say("this is the start of the saved run"),
-        Ok(Some(NextText::Back)) => app.ui.say("back in the saved run"),
+        Ok(None) => app.ui.status.say("this is the start of the saved run"),
+        Ok(Some(NextText::Back)) => app.ui.status.say("back in the saved run"),
         _ => {}
     }
     app.report_travel(result.map(|_| ()));
@@ -287,19 +289,48 @@ fn step_narration(app: &mut App, direction: Direction) {
 
 /// Pauses the clock, and closes everything but the text.
 pub(crate) fn pause_for_text(app: &mut App) {
-    app.ui.pause_clock();
-    app.ui.text.is_closed = false;
-    app.ui.text.holds_up = false;
+    app.ui.clock.pause();
+    app.ui.lesson.set_closed(false);
     app.ui.close_overlay();
-    app.ui.alarm = None;
+    app.ui.alarm.close();
     *app.ui.pane_scroll_mut(Pane::Text) = Scroll::default();
+}
+
+/// Shows a `note` that a statement has reached. The rest of its line waits until it is read.
+pub(crate) fn pause_for_note(app: &mut App) {
+    pause_for_text(app);
+    app.ui.lesson.text.holds_up = app.simulation.is_busy();
+}
+
+/// Reopens the task, even if it was closed, to show that it is done.
+pub(crate) fn report_goal_reached(app: &mut App) {
+    app.ui.clock.pause();
+    app.ui.lesson.text.is_closed = false;
+    record_progress(app);
+}
+
+/// Ends what lasts only until the next key, which is of this kind.
+pub(crate) fn note_key(app: &mut App, kind: KeyKind) {
+    let lesson = &mut app.ui.lesson;
+    lesson.has_answered = false;
+    lesson
+        .text
+        .warned_of
+        .take_if(|warned| *warned == WarnedKey::PastTask && kind != KeyKind::GoesOn);
+}
+
+/// At the end of a lesson, a held key restarts the wait, so that it never opens the next lesson.
+pub(crate) fn note_held_key(app: &mut App) {
+    if let Some(ended_at) = &mut app.ui.lesson.text.ended {
+        *ended_at = app.now;
+    }
 }
 
 /// Runs the play's next statement. If the user has left the play, returns to it instead.
 pub(crate) fn run_next_statement(app: &mut App) -> KeyResult {
-    let alarm = app.ui.alarm.take();
+    let had_alarm = app.ui.alarm.close();
     // If an alarm interrupted a statement, this key only resumes it.
-    if alarm.is_some() && app.simulation.has_requested_work() {
+    if had_alarm && app.simulation.has_requested_work() {
         return Ok(());
     }
     app.check_idle()?;
@@ -310,7 +341,7 @@ pub(crate) fn run_next_statement(app: &mut App) -> KeyResult {
     }
     let result = app.simulation.back_to_play();
     app.report_travel(result);
-    app.ui.say("back in the play, where you left it: . goes on");
+    app.ui.status.say("back in the play, where you left it: . goes on");
     Ok(())
 }
 
@@ -320,7 +351,7 @@ pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
     let is_role_play_shown = app.ui.top_pane() == Some(Pane::Be);
     if ignores_animation
         || is_role_play_shown
-        || app.ui.alarm.is_some()
+        || app.ui.alarm.is_open()
         || !app.simulation.narrator().is_playing()
     {
         return false;
@@ -329,7 +360,7 @@ pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
     // If the skip ended at a question or an alarm, the user pressed the key before seeing it, so the key does nothing more.
     matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesWay)
         || matches!(app.simulation.page(), Some(Page::Question(_)))
-        || app.ui.alarm.is_some()
+        || app.ui.alarm.is_open()
 }
 
 /// Records the user's progress in the open lesson.
@@ -348,18 +379,16 @@ pub(crate) fn record_progress(app: &mut App) {
     let guess_at = |question| app.simulation.quiz().guess_at(question);
     let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
     progress.renumber_guesses(lesson, &open.play);
-    let role_play_score = app.ui.played.as_ref().map(|played| played.role_play.score());
+    let role_play_score = app.ui.role_play.played().map(|played| played.role_play().score());
     progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
-    app.ui.preferences.course.progress.note(lesson.name, progress.clone());
-    app.unsaved_progress = Some((lesson.name, progress));
+    app.preferences.course.progress.note(lesson.name, progress.clone());
+    app.outbox.save_progress(lesson.name, progress);
 }
 
 /// Starts timing the lecture when the lecturer first turns a page.
 fn start_lecture_timer(app: &mut App) {
-    if app.ui.lecture.is_none()
-        && let Some(chapter) = app.simulation.narrator().chapter()
-    {
-        app.ui.lecture = Some((app.now, chapter.minute));
+    if let Some(chapter) = app.simulation.narrator().chapter() {
+        app.ui.presenter.start_timer(app.now, chapter.minute);
     }
 }
 
@@ -370,32 +399,31 @@ fn leave_text(app: &mut App) {
         app.cancel_work();
         return;
     }
-    if !app.ui.is_text_focused {
+    if !app.ui.selection.is_text_focused() {
         // An event that the text refers to stays selected.
-        if app.ui.text.reason.is_none() {
-            let has_moved = app.ui.follow_newest();
+        if app.ui.lesson.deciding_event().is_none() {
+            let has_moved = app.ui.causes.follow_newest();
             if has_moved {
                 return;
             }
         }
-        match app.ui.text.page {
+        match app.ui.lesson.page() {
             // Esc first deselects the message, which a key may have selected automatically.
-            _ if app.ui.focused_pane() == Pane::Network => {
-                app.ui.focus_pane(Pane::Logs);
-                app.ui.is_text_focused = true;
+            _ if app.ui.selection.focused_pane() == Pane::Network => {
+                app.ui.selection.focus_pane(Pane::Logs);
+                app.ui.selection.set_text_focused(true);
                 return;
             }
             // These texts leave the focus in the panes, so they close at once.
             Some(Page::Task(_) | Page::LeftStory) => {}
             _ => {
-                app.ui.is_text_focused = true;
+                app.ui.selection.set_text_focused(true);
                 return;
             }
         }
     }
-    app.ui.text.is_closed = true;
-    app.ui.text.holds_up = false;
-    if app.ui.text.page.is_some_and(Page::waits) {
-        app.ui.say("n opens the page again");
+    app.ui.lesson.set_closed(true);
+    if app.ui.lesson.page().is_some_and(Page::waits) {
+        app.ui.status.say("n opens the page again");
     }
 }

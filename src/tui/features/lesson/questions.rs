@@ -1,11 +1,12 @@
 //! Answering a question, and the guard against skipping a question or a task that the user cannot have read.
 
+use super::state::WarnedKey;
 use crate::session::Page;
 use crate::sim::play::statement::ANSWER_LETTERS;
-use crate::tui::features::role_play;
+use crate::tui::features::role_play::state::{PlayedServer, RolePlayStage};
+use crate::tui::features::{causes, role_play};
 use crate::tui::state::layout::below_heading;
-use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
-use crate::tui::state::{App, Pane, WarnedKey};
+use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::KeyKind;
@@ -19,28 +20,35 @@ const AUDIENCE_WARNING: &str = "a question: vote first, then n shows what happen
 
 /// Refuses a key that would skip or answer a question or task that the user cannot have read yet.
 pub(crate) fn check_not_too_soon(app: &App, kind: KeyKind, is_held: bool) -> KeyResult {
-    let page = if app.ui.alarm.is_some() { None } else { app.simulation.page() };
+    let page = if app.ui.alarm.is_open() { None } else { app.simulation.page() };
     let Some(warning) = warning_for(app, page) else { return Ok(()) };
     let is_too_soon = match kind {
         KeyKind::GoesOn => is_held || is_page_new(app, page) || needs_second_press(app, page),
         KeyKind::Answers => match shown_role_play(app) {
             // A visible question can be answered at once, unless it interrupted a running clock.
-            Some(played) => played.was_running && is_page_new(app, page),
+            Some(played) => played.has_interrupted_clock() && is_page_new(app, page),
             // The question has not been shown yet.
-            None => page != app.ui.text.page,
+            None => page != app.ui.lesson.page(),
         },
         _ => false,
     };
     if is_too_soon { Err(KeyRefusal::TooSoon(warning)) } else { Ok(()) }
 }
 
+/// Shows the warning for a key that came too soon. The next press of it goes on.
+pub(crate) fn warn_of_skipping(app: &mut App, warning: &str) {
+    app.ui.status.say(warning);
+    super::sync_text(app);
+    app.ui.lesson.text.warned_of = Some(WarnedKey::PastTask);
+}
+
 /// The message for a key that comes too soon, or `None` if no question or task is waiting.
 fn warning_for(app: &App, page: Option<Page>) -> Option<&'static str> {
     if let Some(played) = shown_role_play(app) {
-        return if played.stage == RolePlayStage::Asked { Some(QUESTION_WARNING) } else { None };
+        return if played.stage() == RolePlayStage::Asked { Some(QUESTION_WARNING) } else { None };
     }
     match page? {
-        Page::Question(_) if app.ui.presents => Some(AUDIENCE_WARNING),
+        Page::Question(_) if app.ui.display.presents() => Some(AUDIENCE_WARNING),
         Page::Question(_) => Some(QUESTION_WARNING),
         Page::Task(_) => Some(task_warning(app)),
         _ => None,
@@ -62,14 +70,14 @@ fn task_warning(app: &App) -> &'static str {
 
 /// The role play, if it is the topmost overlay.
 fn shown_role_play(app: &App) -> Option<&PlayedServer> {
-    if app.ui.top_pane() == Some(Pane::Be) { app.ui.played.as_ref() } else { None }
+    if app.ui.top_pane() == Some(Pane::Be) { app.ui.role_play.played() } else { None }
 }
 
 /// Whether this page, or the role play's question over it, has not yet been on the screen long enough to be seen.
 fn is_page_new(app: &App, page: Option<Page>) -> bool {
     let shown_at = match shown_role_play(app) {
-        Some(played) => played.since,
-        None if page == app.ui.text.page => app.ui.text.since,
+        Some(played) => played.asked_at(),
+        None if page == app.ui.lesson.page() => app.ui.lesson.text.since,
         None => return true,
     };
     app.now < shown_at.saturating_add(SEEN_MIN)
@@ -81,38 +89,44 @@ fn needs_second_press(app: &App, page: Option<Page>) -> bool {
     let attempt = app.simulation.attempt();
     let is_unsolved = matches!(page, Some(Page::Task(_)))
         && attempt.is_none_or(|attempt| attempt.has_solution() && !attempt.is_done());
-    let was_warned = app.ui.text.warned_of == Some(WarnedKey::PastTask);
-    is_unsolved && !app.ui.text.is_closed && !was_warned
+    let was_warned = app.ui.lesson.text.warned_of == Some(WarnedKey::PastTask);
+    is_unsolved && !app.ui.lesson.is_closed() && !was_warned
 }
 
 /// After a key has reopened a task, says what pressing it again does.
 pub(super) fn warn_at_task(app: &mut App) {
     if app.simulation.attempt().is_some_and(|attempt| attempt.has_solution()) {
-        app.ui.say(task_warning(app));
-        app.ui.text.warned_of = Some(WarnedKey::PastTask);
+        app.ui.status.say(task_warning(app));
+        app.ui.lesson.text.warned_of = Some(WarnedKey::PastTask);
     }
 }
 
 /// Selects the answer above or below. Scrolls instead while that answer is out of view, so that no line is skipped.
 pub(super) fn select_answer(app: &mut App, motion: Motion) {
     let Some(pane) = app.ui.top_pane() else { return };
-    let wanted = app.ui.choice_cursor.target(motion, app.view().open_choices().unwrap_or(0));
+    // The first press of either arrow leads to the first answer.
+    let next = match app.ui.lesson.selected_answer {
+        None => Some(0),
+        Some(current) if motion == Motion::Up => current.checked_sub(1),
+        Some(current) => Some(current + 1),
+    };
+    let wanted = next.filter(|next| *next < app.view().open_choices().unwrap_or(0));
     if !wanted.is_some_and(|answer| is_choice_visible(app, pane, answer)) {
-        let extent = app.view().pane_extent(pane, &app.layout);
+        let extent = app.view().pane_extent(pane, app.frame.layout());
         let has_scrolled = app.ui.pane_scroll_mut(pane).go(motion, extent);
         if !has_scrolled {
-            app.ui.say("there are no more choices: Enter submits the selected answer");
+            app.ui.status.say("there are no more choices: Enter submits the selected answer");
         }
     }
     if let Some(answer) = wanted.filter(|answer| is_choice_visible(app, pane, *answer)) {
-        app.ui.choice_cursor.select(answer);
+        app.ui.lesson.selected_answer = Some(answer);
     }
 }
 
 pub(super) fn is_choice_visible(app: &App, pane: Pane, answer: usize) -> bool {
     let view = app.view();
-    match (view.row(pane).sheet, app.layout.reading_area) {
-        (Some(sheet), Some(area)) if !view.shows_presenter(&app.layout) => {
+    match (view.row(pane).sheet, app.frame.layout().reading_area) {
+        (Some(sheet), Some(area)) if !view.shows_presenter(app.frame.layout()) => {
             sheet(&view).shows_choice(&view, below_heading(area), ANSWER_LETTERS[answer])
         }
         _ => true,
@@ -121,7 +135,7 @@ pub(super) fn is_choice_visible(app: &App, pane: Pane, answer: usize) -> bool {
 
 /// Submits the selected answer. If none is selected, skips the question.
 pub(super) fn answer_or_skip(app: &mut App) -> KeyResult {
-    match app.ui.choice_cursor.selected() {
+    match app.ui.lesson.selected_answer() {
         Some(answer) => answer_question(app, answer),
         None => super::go_to_next_text(app),
     }
@@ -144,15 +158,15 @@ pub(crate) fn answer_question(app: &mut App, choice: usize) -> KeyResult {
     // The user may quit before the next page is drawn.
     super::record_progress(app);
     super::score::record(app);
-    if app.ui.presents && is_wrong {
+    if app.ui.display.presents() && is_wrong {
         app.simulation.note_reply_as_read(position);
-        app.ui.choice_cursor.clear();
+        app.ui.lesson.deselect_answer();
     } else {
         // The presenter view's footer has no keys.
-        let hint = if app.ui.presents { "; n goes on" } else { "" };
-        app.ui.say(format!("your answer is {letter}{hint}"));
+        let hint = if app.ui.display.presents() { "; n goes on" } else { "" };
+        app.ui.status.say(format!("your answer is {letter}{hint}"));
         app.run_handler(super::go_to_next_text);
-        app.ui.has_answered = true;
+        app.ui.lesson.has_answered = true;
     }
     Ok(())
 }
@@ -161,8 +175,8 @@ pub(crate) fn answer_question(app: &mut App, choice: usize) -> KeyResult {
 pub(crate) fn back_to_question(app: &mut App) -> bool {
     let is_in_play = app.simulation.narrator().is_in_play();
     let is_at_question = app.simulation.page().is_some_and(Page::waits) && is_in_play;
-    let is_second_press =
-        app.ui.text.warned_of == Some(WarnedKey::Back) && app.simulation.page() == app.ui.text.page;
+    let is_second_press = app.ui.lesson.text.warned_of == Some(WarnedKey::Back)
+        && app.simulation.page() == app.ui.lesson.page();
     let lead_in = if is_at_question && !is_second_press {
         "this is the start of the"
     } else {
@@ -182,19 +196,19 @@ pub(crate) fn back_to_question(app: &mut App) -> bool {
     let is_first_question = app.simulation.quiz().is_first_question_or_task();
     let next_effect =
         if is_first_question { "starts the lesson again" } else { "goes one further back" };
-    app.ui.say(format!("{lead_in} {noun}{branch_hint}; R again {next_effect}"));
+    app.ui.status.say(format!("{lead_in} {noun}{branch_hint}; R again {next_effect}"));
     super::sync_text(app);
-    app.ui.text.warned_of = Some(WarnedKey::Back);
+    app.ui.lesson.text.warned_of = Some(WarnedKey::Back);
     true
 }
 
 /// Moves the Why pane's cursor to the event that decided the answer.
 pub(crate) fn select_deciding_event(app: &mut App) {
-    let Some(Page::Reply(answer) | Page::Text(answer)) = app.ui.text.page else { return };
+    let Some(Page::Reply(answer) | Page::Text(answer)) = app.ui.lesson.page() else { return };
     let event = app.simulation.quiz().deciding_event(answer, app.simulation.feed());
     let Some(event) = event.map(|event| event.id) else { return };
-    app.select_event(event);
+    causes::select_event(app, event);
     // Make it the last visible row, so that it is right above its reason.
     app.ui.pane_scroll_mut(Pane::Why).top = 0;
-    app.ui.text.reason = Some(event);
+    app.ui.lesson.text.reason = Some(event);
 }

@@ -10,19 +10,18 @@ use crate::tui::view_model::View;
 
 pub(super) fn record(app: &mut App) {
     let Some(result) = ProblemResult::of(&app.simulation) else { return };
-    app.ui.preferences.course.progress.record_result(&result);
-    app.unsaved_results.push(result);
+    app.preferences.course.progress.record_result(&result);
+    app.outbox.save_result(result);
 }
 
 /// Tells a student who starts the program with a problem how to continue the unfinished one instead.
 pub(crate) fn mention_unfinished_problem(app: &mut App) {
     let is_at_new_problem = app.simulation.page() == Some(Page::Introduction)
         && app.simulation.play().is_some_and(|(open, _)| is_problem(&open.play));
-    if is_at_new_problem
-        && let Some(result) = app.ui.preferences.course.progress.unfinished_problem()
+    if is_at_new_problem && let Some(result) = app.preferences.course.progress.unfinished_problem()
     {
         let problem = result.problem;
-        app.ui.say_as_fallback(format!(
+        app.ui.status.say_as_fallback(format!(
             "{problem} is unfinished: to continue it, press L and choose practice"
         ));
     }
@@ -56,7 +55,7 @@ pub(super) fn text(view: &View<'_>) -> Option<String> {
         [number] => Some(format!("Question {number} counts as not answered.")),
         _ => Some(format!("Questions {} count as not answered.", join_with("and", unanswered))),
     });
-    let progress = &view.ui.preferences.course.progress;
+    let progress = &view.preferences.course.progress;
     if ProblemResult::of(simulation).is_some_and(|result| progress.has_other_tries(&result)) {
         sentences.push(
             "Your totals keep the first try at each question from earlier attempts.".to_owned(),

@@ -14,7 +14,7 @@ const UNLIMITED: u64 = u64::MAX;
 const LOOK_AHEAD_TICKS: u64 = 60;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
-    if view.ui.medium.slide().is_some() {
+    if view.ui.display.medium().slide().is_some() {
         return Vec::new();
     }
     let simulation = view.simulation;
@@ -29,7 +29,7 @@ pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let shows_options = is_still_trying && hint.is_none();
 
     let mut rows = vec![if is_done { SheetRow::Success(status) } else { SheetRow::Bold(status) }];
-    if let Some(refusal) = view.ui.refusal_for_task_page() {
+    if let Some(refusal) = refusal_for_task_page(view) {
         rows.push(SheetRow::Text(words::sentence(refusal)));
     } else if shows_options && let Some(keys) = allowed_keys(view, attempt) {
         rows.push(SheetRow::Text(keys));
@@ -113,7 +113,7 @@ fn not_yet_text(view: &View<'_>, attempt: &Attempt<'_>, missing: &str) -> String
     // The reason may reveal what the played server cannot know, such as who leads.
     if view.playing_as.is_some() || missing.is_empty() {
         "Not yet.".to_owned()
-    } else if !view.ui.is_running && attempt.is_only_time_missing() {
+    } else if !view.ui.clock.is_running() && attempt.is_only_time_missing() {
         "Not yet: this takes time. Press space.".to_owned()
     } else {
         format!("Not yet: {}.", words::escaped(missing))
@@ -157,4 +157,10 @@ fn allowed_keys(view: &View<'_>, attempt: &Attempt<'_>) -> Option<String> {
         return None;
     }
     Some(words::escaped(&format!("Keys: {}", keys.join(", "))))
+}
+
+/// Why the task refused the last action. A message in the status line takes precedence, so that the refusal is not on
+/// the screen twice.
+fn refusal_for_task_page<'a>(view: &View<'a>) -> Option<&'a str> {
+    view.ui.lesson.text.refusal.as_deref().filter(|_| view.ui.status.line().is_none())
 }

@@ -31,7 +31,7 @@ pub(crate) fn claim_task_impossible(app: &mut App) -> KeyResult {
         // During an attempt, the task's page shows what the goal still needs, so use the status line.
         Ok(Some(actions)) if verdict.is_none() => {
             let actions = words::actions(actions);
-            app.ui.say(format!("it can be done, in {actions}"));
+            app.ui.status.say(format!("it can be done, in {actions}"));
         }
         outcome => app.report_travel(outcome.map(|_| ())),
     }
@@ -45,8 +45,14 @@ pub(crate) fn admit_action(app: &mut App, action: &Action) -> KeyResult {
             reword_with_keys(&refusal, app.view().keymap).to_string(),
         ));
     }
-    app.ui.text.refusal = None;
+    app.ui.lesson.text.refusal = None;
     Ok(())
+}
+
+/// Shows why the task has refused an action. The next key clears the status line, but the task keeps showing it.
+pub(crate) fn show_refusal(app: &mut App, reason: String) {
+    app.ui.lesson.text.refusal = Some(reason.clone());
+    app.ui.status.say(reason);
 }
 
 /// Refuses to open a prompt if the task allows none of the `verbs` that it is for. `example` is one of its

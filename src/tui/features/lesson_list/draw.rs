@@ -5,7 +5,7 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::course::shipped::{challenge_number, lesson_number};
 use crate::session::{ShippedPlay, Texts};
-use crate::tui::state::{Mode, Pane, Ui};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::play_titles::{self, GROUPS, ListedPlay, title_of};
 use crate::tui::view_model::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
@@ -16,7 +16,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     modes: &[Mode::Of(Pane::Lessons), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
-    texts: Some(|view| searchable_texts(view.ui)),
+    texts: Some(|view| searchable_texts(view)),
     ..PANE_DEFAULTS
 };
 
@@ -39,11 +39,11 @@ enum ListLine<'a> {
     Play(&'static ListedPlay),
 }
 
-fn lines(ui: &Ui) -> Vec<ListLine<'_>> {
+fn lines<'a>(view: &View<'a>) -> Vec<ListLine<'a>> {
     let mut lines = vec![ListLine::NewCluster];
     lines.extend(play_titles::named(REPAIR_PLAY).map(ListLine::Repair));
     lines.push(ListLine::Practice);
-    let review_questions = &ui.preferences.course.once_more;
+    let review_questions = &view.preferences.course.once_more;
     if !review_questions.is_empty() {
         lines.push(ListLine::Heading("Once more"));
     }
@@ -56,17 +56,17 @@ fn lines(ui: &Ui) -> Vec<ListLine<'_>> {
 }
 
 /// The line of the first play that satisfies a predicate.
-fn find_line(ui: &Ui, predicate: impl Fn(&ListedPlay) -> bool) -> Option<usize> {
-    lines(ui).iter().position(|line| matches!(line, ListLine::Play(listed) if predicate(listed)))
+fn find_line(view: &View<'_>, predicate: impl Fn(&ListedPlay) -> bool) -> Option<usize> {
+    lines(view).iter().position(|line| matches!(line, ListLine::Play(listed) if predicate(listed)))
 }
 
 fn sheet(view: &View<'_>) -> Sheet {
-    let lines = lines(view.ui);
+    let lines = lines(view);
     let rows = lines.iter().map(|line| match line {
         ListLine::NewCluster => item_row(NEW_CLUSTER, String::new()),
         ListLine::Repair(_) => item_row(REPAIR_TITLE, String::new()),
         ListLine::Practice => {
-            let (title, results) = practice::title_and_results(view.ui);
+            let (title, results) = practice::title_and_results(view);
             item_row(title, results)
         }
         ListLine::Heading(name) => SheetRow::Group((*name).to_owned()),
@@ -75,7 +75,7 @@ fn sheet(view: &View<'_>) -> Sheet {
     });
     let description = match lines.get(view.ui.pane_scroll(Pane::Lessons).cursor) {
         Some(ListLine::NewCluster) => ABOUT_NEW_CLUSTER.to_owned(),
-        Some(ListLine::Practice) => practice::description(view.ui),
+        Some(ListLine::Practice) => practice::description(view),
         Some(ListLine::Play(listed) | ListLine::Repair(listed)) => listed.about.clone(),
         Some(ListLine::Review(question, text)) => {
             let lesson = title_of(question.lesson.name).unwrap_or_default();
@@ -95,7 +95,7 @@ fn item_row(name: &str, remark: String) -> SheetRow {
     SheetRow::Item { sign: String::new(), name: name.to_owned(), remark, is_wrong: false }
 }
 
-fn searchable_texts(ui: &Ui) -> Vec<String> {
+fn searchable_texts(view: &View<'_>) -> Vec<String> {
     let searchable_text = |line: ListLine<'_>| match line {
         ListLine::NewCluster => format!("{NEW_CLUSTER} {ABOUT_NEW_CLUSTER} free play"),
         ListLine::Repair(_) => REPAIR_TITLE.to_owned(),
@@ -108,7 +108,7 @@ fn searchable_texts(ui: &Ui) -> Vec<String> {
             format!("{}\n{} {kind}", numbered_title(listed), listed.about)
         }
     };
-    lines(ui).into_iter().map(searchable_text).collect()
+    lines(view).into_iter().map(searchable_text).collect()
 }
 
 fn is_challenge(listed: &ListedPlay) -> bool {
@@ -124,8 +124,10 @@ fn numbered_title(listed: &ListedPlay) -> String {
 }
 
 /// Whether a lesson was read to its end, or a challenge solved.
-fn is_done(ui: &Ui, listed: &ListedPlay) -> bool {
-    let Some(progress) = ui.preferences.course.progress.of(listed.play.name) else { return false };
+fn is_done(view: &View<'_>, listed: &ListedPlay) -> bool {
+    let Some(progress) = view.preferences.course.progress.of(listed.play.name) else {
+        return false;
+    };
     if is_challenge(listed) {
         return progress.task.is_some();
     }
@@ -135,11 +137,11 @@ fn is_done(ui: &Ui, listed: &ListedPlay) -> bool {
 
 /// A play's progress, or an empty string if it was never opened. A challenge counts as solved or not, rather than as read.
 fn progress_text(view: &View<'_>, listed: &ListedPlay) -> String {
-    let Some(progress) = view.ui.preferences.course.progress.of(listed.play.name) else {
+    let Some(progress) = view.preferences.course.progress.of(listed.play.name) else {
         return String::new();
     };
     let yes = view.theme.signs.yes;
-    if is_done(view.ui, listed) {
+    if is_done(view, listed) {
         let status = if is_challenge(listed) { "solved" } else { "read" };
         format!("{yes} {status}")
     } else if is_challenge(listed) {
@@ -161,13 +163,13 @@ pub(crate) enum LessonSelection {
 }
 
 /// Whether the cursor is on the entry for a practice problem, for which [`LessonSelection`] has no variant.
-pub(super) fn is_on_practice(ui: &Ui) -> bool {
-    matches!(lines(ui).get(ui.pane_scroll(Pane::Lessons).cursor), Some(ListLine::Practice))
+pub(super) fn is_on_practice(view: &View<'_>) -> bool {
+    matches!(lines(view).get(view.ui.pane_scroll(Pane::Lessons).cursor), Some(ListLine::Practice))
 }
 
 /// The selection in the lesson list. `None` on a heading, and on the entry for a practice problem.
-pub(crate) fn chosen(ui: &Ui) -> Option<LessonSelection> {
-    match lines(ui).get(ui.pane_scroll(Pane::Lessons).cursor)? {
+pub(crate) fn chosen(view: &View<'_>) -> Option<LessonSelection> {
+    match lines(view).get(view.ui.pane_scroll(Pane::Lessons).cursor)? {
         ListLine::NewCluster => Some(LessonSelection::Own),
         ListLine::Heading(_) | ListLine::Practice => None,
         ListLine::Review(question, _) => Some(LessonSelection::Question(*question)),
@@ -179,45 +181,45 @@ pub(crate) fn chosen(ui: &Ui) -> Option<LessonSelection> {
 
 /// Returns the initial cursor line of the list: the first unfinished play or review question at or after `open_play`,
 /// wrapping around. If all are finished, returns the line of `open_play`, or 0.
-pub(crate) fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
-    let start = find_line(ui, |listed| Some(listed.play) == open_play).unwrap_or(0);
-    let lines = lines(ui);
+pub(crate) fn line_of(open_play: Option<&ShippedPlay>, view: &View<'_>) -> usize {
+    let start = find_line(view, |listed| Some(listed.play) == open_play).unwrap_or(0);
+    let lines = lines(view);
     let is_unfinished = |line: &usize| match &lines[*line] {
         ListLine::NewCluster | ListLine::Repair(_) | ListLine::Practice | ListLine::Heading(_) => {
             false
         }
         ListLine::Review(..) => true,
-        ListLine::Play(listed) => !is_done(ui, listed),
+        ListLine::Play(listed) => !is_done(view, listed),
     };
     (start..lines.len()).chain(0..start).find(is_unfinished).unwrap_or(start)
 }
 
 /// The line of the lesson with this number. Leading zeros are not accepted.
-pub(crate) fn numbered(number: &str, ui: &Ui) -> Option<usize> {
-    find_line(ui, |listed| {
+pub(crate) fn numbered(number: &str, view: &View<'_>) -> Option<usize> {
+    find_line(view, |listed| {
         lesson_number(listed.play.name).is_some_and(|it| it.to_string() == number)
     })
 }
 
-pub(super) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {
+pub(super) fn line_of_figure(number: u8, view: &View<'_>) -> Option<usize> {
     let play = figures::numbered(number)?;
-    find_line(ui, |listed| listed.play == play)
+    find_line(view, |listed| listed.play == play)
 }
 
 /// Finds a play's line by its title, ignoring case and the lesson number. Without an exact match, tries `title` as the
 /// name of a figure, such as `fig. 4`, and then as part of a title.
-pub(crate) fn line_called(title: &str, ui: &Ui) -> Option<usize> {
+pub(crate) fn line_called(title: &str, view: &View<'_>) -> Option<usize> {
     let search = title.trim().to_lowercase();
-    if let Some(line) = find_line(ui, |listed| normalized_title(listed) == search) {
+    if let Some(line) = find_line(view, |listed| normalized_title(listed) == search) {
         return Some(line);
     }
-    if let Some(line) = figures::number_in(title).and_then(|number| line_of_figure(number, ui)) {
+    if let Some(line) = figures::number_in(title).and_then(|number| line_of_figure(number, view)) {
         return Some(line);
     }
     if search.is_empty() {
         return None;
     }
-    find_line(ui, |listed| normalized_title(listed).contains(&search))
+    find_line(view, |listed| normalized_title(listed).contains(&search))
 }
 
 /// A play's title in lower case, without the lesson number.

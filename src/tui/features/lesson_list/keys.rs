@@ -17,9 +17,7 @@ pub(crate) const OPEN_SELECTED: KeyBinding =
 pub(crate) const GO_BACK: KeyBinding =
     list_row(&[char_key('u', App::leave_play)], Always("go back"))
         .help("in the list of lessons: go back to what was open before")
-        .refusal(|view| {
-            refuse_if(view.ui.earlier_runs + view.ui.left_runs == 0, "nothing was open before this")
-        })
+        .refusal(|view| refuse_if(view.runs.is_empty(), "nothing was open before this"))
         .footer(2);
 
 pub(crate) const CHOOSE_BY_NUMBER: KeyBinding =

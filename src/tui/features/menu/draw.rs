@@ -91,7 +91,7 @@ impl Menu {
             let envelope = &flight.envelope;
             format!("{} from {} to {}", envelope.message.kind().name(), envelope.from, envelope.to)
         } else if let Some(index) = view.chosen_index()
-            && view.ui.focused_pane() == Pane::Logs
+            && view.ui.selection.focused_pane() == Pane::Logs
         {
             builder.add_entry_rows(node, index);
             format!("entry #{index} of {}", node.id())

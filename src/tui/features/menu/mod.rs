@@ -6,7 +6,7 @@ pub(crate) mod keys;
 use crate::raft::ids::NodeId;
 use crate::sim::play::Statement;
 use crate::sim::play::verbs::{Verb, verb_named};
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, Overlay, Pane};
 use crate::tui::toolkit::input::Key;
 use crate::tui::view_model::keymap::conditions::server_to_restart;
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
@@ -22,13 +22,20 @@ pub(crate) const LAYER: Layer = Layer {
 fn open(app: &mut App) {
     // A user who acts on a single message is stepping by hand, so the clock stays paused after the menu.
     if app.view().focused_message().is_some() {
-        app.ui.pause_clock();
+        app.ui.clock.pause();
     }
-    app.ui.pause_for_menu();
-    app.ui.open_pane(Pane::Actions);
+    app.ui.clock.pause_for_menu();
+    app.ui.open_overlay(Overlay::Actions);
     let rows = Menu::for_selection(&app.view()).rows;
     let first_possible = rows.iter().position(MenuRow::is_possible);
     app.ui.pane_scroll_mut(Pane::Actions).cursor = first_possible.unwrap_or(0);
+}
+
+/// Ends the menu's pause once the menu has closed.
+pub(crate) fn resume_clock_if_closed(app: &mut App) {
+    if app.ui.overlay_pane() != Some(Pane::Actions) {
+        app.ui.clock.end_pause_for_menu(app.ui.alarm.is_open());
+    }
 }
 
 fn run_selected(app: &mut App) -> KeyResult {

@@ -29,6 +29,6 @@ pub(crate) fn clicker_key(app: &App, key: Key) -> Option<Key> {
     let view = app.view();
     let translated = view.keymap.key(id);
     let (binding, _) = topmost_binding(translated, &view)?;
-    let scrolls = app.ui.zoom || app.ui.opened.pane.is_some();
-    (app.ui.presents && !scrolls && binding.is(id)).then_some(translated)
+    let scrolls = app.ui.display.is_zoomed() || app.ui.overlay_pane().is_some();
+    (app.ui.display.presents() && !scrolls && binding.is(id)).then_some(translated)
 }

@@ -19,7 +19,7 @@ pub(crate) fn go_to_next(app: &mut App) -> KeyResult {
     go(app, Simulation::go_to_next_milestone)?;
     if app.simulation.is_opening() {
         // The window restores this focus once the play has run.
-        app.simulation.saved_focus = app.ui.focus_words();
+        app.simulation.saved_focus = app.focus_words();
     }
     Ok(())
 }
@@ -31,7 +31,7 @@ fn go_to_previous(app: &mut App) -> KeyResult {
 fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -> KeyResult {
     alarm::close_to_act(app);
     app.check_idle()?;
-    app.ui.pause_clock();
+    app.ui.clock.pause();
     // Ticks of the running clock may still be queued.
     app.simulation.stop();
     let start = app.simulation.view().now();
@@ -45,7 +45,7 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
     app.report_travel(Ok(()));
     let earliest = start.min(app.simulation.view().now());
     if let Some(tick) = app.simulation.milestones().first_kept_tick().filter(|it| earliest < *it) {
-        app.ui.say(format!(
+        app.ui.status.say(format!(
             "events before tick {tick} are no longer kept, so their milestones are skipped"
         ));
     }
@@ -73,8 +73,8 @@ fn advice(view: &View<'_>) -> Vec<String> {
 
 /// Makes the next frame about the milestone, instead of a step or a selected message.
 pub(crate) fn show_milestone(app: &mut App) {
-    app.ui.rpcs.expect_milestone();
-    if app.ui.focused_pane() == Pane::Network && !app.ui.zoom {
-        app.ui.focus_pane(Pane::Logs);
+    app.ui.stepping.expect_milestone();
+    if app.ui.selection.focused_pane() == Pane::Network && !app.ui.display.is_zoomed() {
+        app.ui.selection.focus_pane(Pane::Logs);
     }
 }

@@ -1,14 +1,14 @@
 //! Completions for the line: statements, the names of moments, and file names.
 
-use super::plan::mark_names;
+use super::command::mark_names;
+use super::state::Prompt;
 use crate::session::Simulation;
 use crate::sim::play::completion::Completion;
 use crate::tui::parsers::file_name::{
     FILE_TYPES, PLAY_EXTENSION, next_name, slug, split_extension,
 };
 use crate::tui::parsers::path;
-use crate::tui::state::App;
-use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
+use crate::tui::state::{App, Candidate, PromptKind};
 use crate::tui::view_model::window_verbs;
 
 /// The separator before the tick in a file name.
@@ -16,18 +16,16 @@ const TICK_SEPARATOR: &str = "-tick-";
 
 /// Recomputes the completions if the line has changed.
 pub(crate) fn update_completions(app: &mut App) {
-    if !app.completions_are_stale {
+    let Some(prompt) = app.ui.prompt.get().filter(|prompt| prompt.are_candidates_stale) else {
         return;
-    }
-    app.completions_are_stale = false;
-    let Some(prompt) = &app.ui.prompt else { return };
+    };
     let candidates = match prompt.kind() {
         PromptKind::Command => statement_candidates(app, prompt),
         PromptKind::GoTo => mark_candidates(app, prompt),
         PromptKind::Save => file_candidates(app, prompt),
         _ => Vec::new(),
     };
-    if let Some(prompt) = &mut app.ui.prompt {
+    if let Some(prompt) = &mut app.ui.prompt.open {
         prompt.offer(candidates);
     }
 }
@@ -35,7 +33,7 @@ pub(crate) fn update_completions(app: &mut App) {
 /// Handles Tab in the prompt: inserts the next completion.
 pub(crate) fn complete(app: &mut App) {
     update_completions(app);
-    let Some(prompt) = &mut app.ui.prompt else { return };
+    let Some(prompt) = &mut app.ui.prompt.open else { return };
     let is_completed = prompt.complete();
     if is_completed {
         return;
@@ -49,7 +47,7 @@ pub(crate) fn complete(app: &mut App) {
     let verbs = statement_candidates(app, &Prompt::open(PromptKind::Command, ""));
     let verbs =
         verbs.into_iter().map(|verb| Candidate { replaces: 0..typed_len, ..verb }).collect();
-    if let Some(prompt) = &mut app.ui.prompt {
+    if let Some(prompt) = &mut app.ui.prompt.open {
         prompt.offer(verbs);
     }
 }
@@ -93,9 +91,8 @@ pub(crate) fn file_candidates(app: &App, prompt: &Prompt) -> Vec<Candidate> {
 /// run's subject and tick.
 pub(crate) fn default_file_name(app: &App) -> String {
     let simulation = &app.simulation;
-    if let Some(name) = &app.ui.saved_as {
-        let is_unchanged = app.ui.saved_at == Some(simulation.end_of_path_ahead());
-        return if is_unchanged { name.clone() } else { next_name(name) };
+    if let Some((name, is_unchanged)) = app.ui.saving.last_file(simulation.end_of_path_ahead()) {
+        return if is_unchanged { name.to_owned() } else { next_name(name) };
     }
     let subject = match simulation.play() {
         Some((open, _)) => slug(open.name.strip_suffix(PLAY_EXTENSION).unwrap_or(&open.name)),

@@ -1,10 +1,11 @@
 //! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover the
 //! Why pane.
 
+use super::state::Prompt;
 use crate::raft::text::visible;
 use crate::sim::play::verbs::verb_named;
+use crate::tui::state::PromptKind;
 use crate::tui::state::layout::{Layout, below_heading};
-use crate::tui::state::prompt::{Prompt, PromptKind};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};

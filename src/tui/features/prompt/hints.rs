@@ -90,8 +90,7 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
         return error;
     }
     // A web page has no shell in which to ask for help.
-    let fault =
-        if app.ui.preferences.in_browser { error.fault.without_help() } else { error.fault };
+    let fault = if app.preferences.in_browser { error.fault.without_help() } else { error.fault };
     if has_hint {
         return fault.to_string();
     }

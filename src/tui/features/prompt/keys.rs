@@ -1,7 +1,7 @@
 //! The keys that open the prompt, and those that work in it besides the editing keys.
 
 use super::completion;
-use crate::tui::state::prompt::PromptKind;
+use crate::tui::state::PromptKind;
 use crate::tui::view_model::keymap::row::prelude::*;
 
 // Names for the direction in the history.
@@ -10,7 +10,7 @@ const OLDER: bool = false;
 
 pub(crate) const COMMAND: KeyBinding = row(
     KeyGroup::Clients,
-    &[char_key(':', |app| _ = super::open(app, PromptKind::Command, ""))],
+    &[char_key(':', |app| _ = app.ui.prompt.open(PromptKind::Command, ""))],
     Always("command"),
 )
 .id(BindingId::CommandPrompt)
@@ -37,7 +37,7 @@ pub(crate) const SPLIT: KeyBinding =
 
 pub(crate) const MARK: KeyBinding = row(
     KeyGroup::Time,
-    &[char_key('m', |app| _ = super::open(app, PromptKind::Mark, ""))],
+    &[char_key('m', |app| _ = app.ui.prompt.open(PromptKind::Mark, ""))],
     Always("mark"),
 )
 .help("mark this moment, so that Y returns to it; a name is optional")
@@ -46,7 +46,7 @@ pub(crate) const MARK: KeyBinding = row(
 
 pub(crate) const GO_TO: KeyBinding = row(
     KeyGroup::Time,
-    &[char_key('\'', |app| _ = super::open(app, PromptKind::GoTo, ""))],
+    &[char_key('\'', |app| _ = app.ui.prompt.open(PromptKind::GoTo, ""))],
     Always("go to"),
 )
 .help("go to a moment by its name, or to a tick by its number")
@@ -55,7 +55,7 @@ pub(crate) const GO_TO: KeyBinding = row(
 
 pub(crate) const FILTER: KeyBinding = row(
     KeyGroup::Moving,
-    &[char_key('f', |app| _ = super::open(app, PromptKind::Command, "filter "))],
+    &[char_key('f', |app| _ = app.ui.prompt.open(PromptKind::Command, "filter "))],
     Always("filter"),
 )
 .help("show only events of a server, of a kind, or with a text")
@@ -64,7 +64,7 @@ pub(crate) const FILTER: KeyBinding = row(
 
 pub(crate) const SEARCH: KeyBinding = row(
     KeyGroup::Moving,
-    &[char_key('/', |app| _ = super::open(app, PromptKind::Search, ""))],
+    &[char_key('/', |app| _ = app.ui.prompt.open(PromptKind::Search, ""))],
     Always("search"),
 )
 .help("search in the pane, or in a list")

@@ -2,7 +2,7 @@
 //!
 //! In *textbook mode*, each new cluster does only what Figure 2 of the paper says.
 
-use super::plan::Plan;
+use super::command::Command;
 use crate::session::{Simulation, given_state};
 use crate::sim::cluster::Setup;
 use crate::sim::exam::Logs;
@@ -11,9 +11,21 @@ use crate::sim::play::statement::Play;
 use crate::tui::state::{App, Run, SERVERS_MAX};
 
 /// Whether textbook mode is on, or the user's own run has textbook settings, as a restored session may.
-pub(crate) fn is_textbook_mode(app: &App) -> bool {
+fn is_textbook_mode(app: &App) -> bool {
     let is_built_in = app.simulation.play().is_some_and(|(open, _)| open.shipped.is_some());
-    app.ui.is_textbook_mode || (app.simulation.setup().is_textbook() && !is_built_in)
+    app.ui.prompt.is_textbook_mode || (app.simulation.setup().is_textbook() && !is_built_in)
+}
+
+/// Starts textbook mode, without changing the current run.
+pub(crate) fn enter_textbook_mode(app: &mut App) {
+    app.ui.prompt.is_textbook_mode = true;
+}
+
+/// Opens a cluster with the default settings.
+pub(crate) fn open_default(app: &mut App) {
+    let is_textbook_mode = is_textbook_mode(app);
+    app.switch_to(Simulation::new(defaults(is_textbook_mode)));
+    app.ui.prompt.is_textbook_mode = is_textbook_mode;
 }
 
 pub(crate) fn open_typed_cluster(app: &mut App, cluster: NewCluster) {
@@ -24,18 +36,20 @@ pub(crate) fn open_typed_cluster(app: &mut App, cluster: NewCluster) {
     };
     simulation.own_logs = cluster.own_logs;
     app.switch_to(simulation);
-    app.ui.log_panes.has_original_run =
-        app.view().is_what_if() && app.earlier_runs.last().is_some_and(Run::is_edit);
-    app.ui.is_textbook_mode = cluster.is_textbook_mode;
+    let is_edit_of_edit =
+        app.view().is_what_if() && app.runs.earlier().last().is_some_and(Run::is_edit);
+    app.ui.what_if.set_has_original_run(is_edit_of_edit);
+    app.ui.prompt.is_textbook_mode = cluster.is_textbook_mode;
     app.ui
+        .status
         .say_as_fallback(format!("{description}: u goes back to the run before{}", cluster.advice));
 }
 
 /// Reads the settings after `:new`.
-pub(super) fn read_new_cluster(app: &App, text: &str) -> Result<Plan, String> {
+pub(super) fn read_new_cluster(app: &App, text: &str) -> Result<Command, String> {
     let is_textbook_mode = is_textbook_mode(app);
     let cluster = NewCluster::read(text, &defaults(is_textbook_mode), is_textbook_mode)?;
-    Ok(Plan::NewCluster(Box::new(cluster)))
+    Ok(Command::NewCluster(Box::new(cluster)))
 }
 
 /// Reads the settings after `:textbook`. By default, the size, the seed and the initial logs are kept.
@@ -43,7 +57,7 @@ pub(super) fn read_textbook_command(
     app: &App,
     text: &str,
     is_textbook_mode: bool,
-) -> Result<Plan, String> {
+) -> Result<Command, String> {
     let current = app.simulation.setup();
     let defaults = Setup { nodes: current.nodes, seed: current.seed, ..defaults(is_textbook_mode) };
     let mut cluster = NewCluster::read(text, &defaults, is_textbook_mode)?;
@@ -58,7 +72,7 @@ pub(super) fn read_textbook_command(
     } else if can_keep_logs && app.view().last_index().0 > 0 {
         cluster.advice = ". To keep the logs, press I, Ctrl-O and Enter before :textbook";
     }
-    Ok(Plan::NewCluster(Box::new(cluster)))
+    Ok(Command::NewCluster(Box::new(cluster)))
 }
 
 /// The error for a setting that can only be chosen when a cluster is created.
@@ -66,7 +80,7 @@ pub(super) fn advise_new_cluster(header: &str) -> String {
     format!("this setting needs a new cluster: type `new {header}`")
 }
 
-pub(crate) fn defaults(is_textbook_mode: bool) -> Setup {
+fn defaults(is_textbook_mode: bool) -> Setup {
     if is_textbook_mode { Setup::textbook() } else { Setup::paper() }
 }
 

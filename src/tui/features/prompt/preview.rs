@@ -1,7 +1,8 @@
 //! The sentence above the prompt that says what Enter will do.
 
-use super::plan::Plan;
+use super::command::Command;
 use super::reading::read_line;
+use super::state::{Preview, Prompt};
 use crate::raft::node::Role;
 use crate::raft::node::event::words::nodes;
 use crate::raft::text::{join_with, short};
@@ -12,13 +13,12 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::verbs::{request_text, verb_named};
 use crate::sim::play::{Instruction, Statement, typed_server};
-use crate::tui::features::lesson::hand_in;
+use crate::tui::features::saving::hand_in;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::moment::Destination;
+use crate::tui::parsers::why::Why;
 use crate::tui::parsers::{client, first_word, groups};
-use crate::tui::state::App;
-use crate::tui::state::prompt::{Preview, Prompt, PromptKind};
-use crate::tui::view_model::window_verbs::WindowCommand;
+use crate::tui::state::{App, PromptKind};
 
 /// A line that repeats a statement more often than this is not parsed for the preview.
 const REPETITIONS_MAX: u64 = 200;
@@ -33,9 +33,9 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
     }
     if line.is_empty() && kind != PromptKind::Groups {
         if matches!(kind, PromptKind::Mark | PromptKind::GoTo)
-            && let Ok(plan) = read_line(app, kind, line)
+            && let Ok(command) = read_line(app, kind, line)
         {
-            preview.effect = describe_plan(app, &plan);
+            preview.effect = describe_command(app, &command);
         }
         return preview;
     }
@@ -44,13 +44,13 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
         return preview;
     }
     match read_line(app, kind, line) {
-        Ok(plan) => {
-            preview.effect = describe_plan(app, &plan);
-            match (&plan, plan.statements().first().and_then(|first| first.what.action())) {
+        Ok(command) => {
+            preview.effect = describe_command(app, &command);
+            match (&command, command.statements().first().and_then(|first| first.what.action())) {
                 (_, Some(Action::Network(NetworkAction::Partition(named)))) => {
                     preview.groups = groups::with_remainder(named, cluster_size);
                 }
-                (Plan::BareVerb(_), Some(Action::Node(_, action))) => {
+                (Command::BareVerb(_), Some(Action::Node(_, action))) => {
                     advice_for_ambiguous_verb(action).clone_into(&mut preview.advice);
                 }
                 (_, Some(Action::Node(_, NodeAction::Pause))) => {
@@ -68,16 +68,16 @@ pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
 
 /// Mentions retries only to a user who has sent a command before, and only while a client waits for its answer.
 fn advice_for_client(app: &App) -> String {
-    let may_retry = !app.ui.preferences.client_commands.lines().is_empty()
+    let may_retry = !app.preferences.client_commands.lines().is_empty()
         && app.simulation.view().nodes().any(|node| node.waiting().next().is_some());
     let retry = if may_retry { "; for a retry, send x=5 c1:1 twice" } else { "" };
     format!("type {}{retry}", client::FORMS)
 }
 
-fn describe_plan(app: &App, plan: &Plan) -> String {
+fn describe_command(app: &App, command: &Command) -> String {
     let end = app.simulation.history().end_tick();
-    match plan {
-        Plan::Statements(_) | Plan::BareVerb(_) => match plan.statements() {
+    match command {
+        Command::Statements(_) | Command::BareVerb(_) => match command.statements() {
             [] => "does nothing".to_owned(),
             [statement] => describe_statement(app, statement),
             statements => {
@@ -85,67 +85,59 @@ fn describe_plan(app: &App, plan: &Plan) -> String {
                 format!("runs `{}`", texts.join("; "))
             }
         },
-        Plan::Window(command) => describe_window_command(app, command),
-        Plan::GoTo(Destination::Tick(tick)) if *tick > end => {
+        Command::Why(Why::Server(server)) => format!("explains the state of {server}"),
+        Command::Why(Why::Selection) => "explains the selected thing".to_owned(),
+        Command::Why(_) => "answers this question".to_owned(),
+        Command::Filter(FeedFilter::Off) => "shows all events".to_owned(),
+        Command::Filter(filter) => format!("shows only the events that match {filter}"),
+        Command::Find(_) => {
+            "searches for the shortest path to such a state, and takes it".to_owned()
+        }
+        Command::Rules => "lists the rules of Raft".to_owned(),
+        Command::Safety => "lists the invariants".to_owned(),
+        Command::Open(name) if !name.is_empty() => {
+            format!("opens {}", app.preferences.expand_home(name))
+        }
+        Command::Open(_) | Command::Lessons => "lists the lessons and plays".to_owned(),
+        Command::Save(name) if name.is_empty() => "asks for a name to save under".to_owned(),
+        Command::Save(name) => {
+            hand_in::describe_saving(app, name).unwrap_or_else(|refusal| refusal)
+        }
+        Command::ToggleLoad if app.simulation.view().load().is_some() => {
+            "stops the client that writes all the time".to_owned()
+        }
+        Command::ToggleLoad => {
+            "starts a client that writes all the time; `open FILE` opens a file".to_owned()
+        }
+        Command::DefaultCluster => "starts a new cluster; u returns to this run".to_owned(),
+        Command::GoTo(Destination::Tick(tick)) if *tick > end => {
             format!("goes to tick {end}, where the run ends so far")
         }
-        Plan::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
-        Plan::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
-        Plan::NewCluster(cluster) => {
+        Command::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
+        Command::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
+        Command::NewCluster(cluster) => {
             format!("starts {}; u returns to this run{}", cluster.description, cluster.advice)
         }
-        Plan::Speed(label) => format!("sets the speed to {label}"),
-        Plan::Theme(palette) => format!("sets the colours to `{}`", palette.name()),
-        Plan::Help(search) if search.is_empty() => "opens the help".to_owned(),
-        Plan::Help(search) => format!("searches the help for \"{search}\""),
-        Plan::AskForLogs | Plan::Logs(_) => "starts from your own logs".to_owned(),
-        Plan::Search(query) => format!("searches for \"{query}\""),
-        Plan::Mark(name) if name.is_empty() => "marks this moment".to_owned(),
-        Plan::ReturnToMark => "returns to the mark".to_owned(),
-        Plan::Mark(name) => format!("names this moment `{name}`"),
-        Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
-        Plan::StopChaos => "stops the random faults".to_owned(),
-        Plan::Practice(Some(problem)) => format!("opens {problem}"),
-        Plan::Practice(None) => {
+        Command::Speed(label) => format!("sets the speed to {label}"),
+        Command::Theme(palette) => format!("sets the colours to `{}`", palette.name()),
+        Command::Help(search) if search.is_empty() => "opens the help".to_owned(),
+        Command::Help(search) => format!("searches the help for \"{search}\""),
+        Command::AskForLogs | Command::Logs(_) => "starts from your own logs".to_owned(),
+        Command::Search(query) => format!("searches for \"{query}\""),
+        Command::Mark(name) if name.is_empty() => "marks this moment".to_owned(),
+        Command::ReturnToMark => "returns to the mark".to_owned(),
+        Command::Mark(name) => format!("names this moment `{name}`"),
+        Command::StartChaos => "runs the clock, with random faults and requests".to_owned(),
+        Command::StopChaos => "stops the random faults".to_owned(),
+        Command::Practice(Some(problem)) => format!("opens {problem}"),
+        Command::Practice(None) => {
             "opens a random exam problem; add a number to choose one".to_owned()
         }
-        Plan::Reload => "reads the play's file again, and keeps your place".to_owned(),
-        Plan::ShowLectureTime(true) => "shows the elapsed and planned time".to_owned(),
-        Plan::ShowLectureTime(false) => "hides the elapsed and planned time".to_owned(),
-        Plan::Quit => "quits".to_owned(),
+        Command::Reload => "reads the play's file again, and keeps your place".to_owned(),
+        Command::ShowLectureTime(true) => "shows the elapsed and planned time".to_owned(),
+        Command::ShowLectureTime(false) => "hides the elapsed and planned time".to_owned(),
+        Command::Quit => "quits".to_owned(),
     }
-}
-
-fn describe_window_command(app: &App, command: &WindowCommand) -> String {
-    let fixed_text = match command {
-        WindowCommand::Filter(FeedFilter::Off) => "shows all events",
-        WindowCommand::Filter(filter) => {
-            return format!("shows only the events that match {filter}");
-        }
-        WindowCommand::Save(name) if name.is_empty() => "asks for a name to save under",
-        WindowCommand::Save(name) => {
-            return hand_in::describe_saving(app, name).unwrap_or_else(|refusal| refusal);
-        }
-        WindowCommand::Open(name) if !name.is_empty() => {
-            return format!("opens {}", app.ui.preferences.expand_home(name));
-        }
-        WindowCommand::Open(_) | WindowCommand::Lessons => "lists the lessons and plays",
-        WindowCommand::Rules => "lists the rules of Raft",
-        WindowCommand::Safety => "lists the invariants",
-        WindowCommand::Find(_) => "searches for the shortest path to such a state, and takes it",
-        WindowCommand::Help => "opens the help",
-        WindowCommand::New => "starts a new cluster; u returns to this run",
-        WindowCommand::Load if app.simulation.view().load().is_some() => {
-            "stops the client that writes all the time"
-        }
-        WindowCommand::Load => "starts a client that writes all the time; `open FILE` opens a file",
-        WindowCommand::AskNode(server) => return format!("explains the state of {server}"),
-        WindowCommand::AskSelected => "explains the selected thing",
-        WindowCommand::Ask(_) | WindowCommand::AskWrite(_) | WindowCommand::WhatIf(_) => {
-            "answers this question"
-        }
-    };
-    fixed_text.to_owned()
 }
 
 fn describe_statement(app: &App, statement: &Statement) -> String {

@@ -1,7 +1,7 @@
 //! Statements at the `:` prompt: as in a play, or as shorthand for a partition, a setting or a client command.
 
+use super::command::Command;
 use super::hints::{describe_error, suggest_setting};
-use super::plan::Plan;
 use super::reading::{read_client_command, read_command, read_groups, read_setting};
 use super::wishes::suggest_command;
 use crate::sim::cluster::Action;
@@ -13,10 +13,10 @@ use crate::tui::parsers::quotes::split_unquoted;
 use crate::tui::parsers::{client, first_word, groups, is_one_of, setting};
 use crate::tui::state::App;
 
-pub(super) fn read_statements(app: &App, line: &str) -> Result<Plan, String> {
+pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> {
     let line = split_unquoted(line, " #").first().copied().unwrap_or_default();
     let error = match read_as_play(app, line) {
-        Ok(statements) => return Ok(Plan::Statements(statements)),
+        Ok(statements) => return Ok(Command::Statements(statements)),
         Err(error) => error,
     };
     if has_word(line, "&&") {
@@ -38,18 +38,18 @@ pub(super) fn read_statements(app: &App, line: &str) -> Result<Plan, String> {
     }
     let mut statements = Vec::new();
     for part in parts {
-        let plan = read_command(app, part)?;
+        let command = read_command(app, part)?;
         // Shorthand resolves `leader` now, but earlier statements on the line may change the leader. Only the play
         // language resolves it when the statement runs.
         let needs_leader = part.to_ascii_lowercase().contains("leader")
             && !client::is_explicit(part)
             && app.simulation.parse(part).is_err();
-        if plan.statements().is_empty() || (needs_leader && !statements.is_empty()) {
+        if command.statements().is_empty() || (needs_leader && !statements.is_empty()) {
             return Err(format!("type `{part}` on a line of its own"));
         }
-        statements.extend_from_slice(plan.statements());
+        statements.extend_from_slice(command.statements());
     }
-    Ok(Plan::Statements(statements))
+    Ok(Command::Statements(statements))
 }
 
 /// Parses a line of the play language. Refuses lines that parse but probably mean something else, such as a value
@@ -82,7 +82,7 @@ pub(super) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, Stri
 }
 
 /// Reads one statement that is not written as in a play.
-fn read_shorthand(app: &App, text: &str) -> Result<Plan, String> {
+fn read_shorthand(app: &App, text: &str) -> Result<Command, String> {
     let (word, rest) = first_word(text);
     let lower_case = word.to_ascii_lowercase();
     let key_verb = app.view().keymap.verb_of_key(word).filter(|_| !rest.starts_with('='));
@@ -100,7 +100,7 @@ fn read_shorthand(app: &App, text: &str) -> Result<Plan, String> {
 }
 
 /// Reads a client command. Unlike at the client prompt, `as` and `from` are words of the play language.
-fn read_request(app: &App, text: &str) -> Result<Plan, String> {
+fn read_request(app: &App, text: &str) -> Result<Command, String> {
     let (word, rest) = first_word(text);
     if is_one_of(word, "get delete del rm") && typed_server::parse(rest).is_some() {
         return Err(format!(
@@ -112,17 +112,17 @@ fn read_request(app: &App, text: &str) -> Result<Plan, String> {
     }
     let statement = if is_one_of(word, "submit read") { text } else { &format!("submit {text}") };
     read_as_play(app, statement)
-        .map(Plan::Statements)
+        .map(Command::Statements)
         .map_err(|error| format!("{error}; if that is part of the value, put the value in quotes"))
 }
 
 /// Reads a statement of this verb. A verb alone applies to the selected server.
-fn read_verb(app: &App, text: &str, verb: &str) -> Result<Plan, String> {
+fn read_verb(app: &App, text: &str, verb: &str) -> Result<Command, String> {
     let Err(error) = app.simulation.parse_typed(text) else {
-        return read_as_play(app, text).map(Plan::Statements);
+        return read_as_play(app, text).map(Command::Statements);
     };
     match menu::complete_with_server(app, verb) {
-        Some(statement) if first_word(text).1.is_empty() => Ok(Plan::BareVerb(statement)),
+        Some(statement) if first_word(text).1.is_empty() => Ok(Command::BareVerb(statement)),
         _ => Err(suggest_setting(app, text, verb)
             .unwrap_or_else(|| describe_error(app, text, verb, error))),
     }

@@ -1,9 +1,9 @@
 //! Role-play sheets: the question to the server, its decision, the text between questions, and the final score.
 
+use super::state::{PlayedServer, RolePlayStage};
 use crate::raft::ids::NodeId;
 use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
-use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
@@ -34,7 +34,8 @@ pub(crate) fn between_questions(view: &View<'_>) -> Option<Sheet> {
         rows.push(SheetRow::Bold(words::sentence(&view.simulation.explain(event).sentence())));
         rows.push(SheetRow::blank());
     }
-    let label = if view.ui.is_running { "pause the clock" } else { "run to the next choice" };
+    let label =
+        if view.ui.clock.is_running() { "pause the clock" } else { "run to the next choice" };
     rows.push(SheetRow::KeyHint {
         key: view.keymap.key(BindingId::RunOrPause),
         label,
@@ -57,7 +58,7 @@ fn sheet_with_rows(server: NodeId, rows: Vec<SheetRow>) -> Sheet {
 }
 
 fn sheet(view: &View<'_>) -> Sheet {
-    let Some(PlayedServer { role_play, stage, .. }) = &view.ui.played else {
+    let Some(PlayedServer { role_play, stage, .. }) = view.ui.role_play.played() else {
         return Sheet::default();
     };
     let question = match role_play.question() {

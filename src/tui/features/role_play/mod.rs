@@ -3,15 +3,15 @@
 //! The questions come from [`crate::session::course::role_play`].
 
 pub(crate) mod draw;
+pub mod state;
 
 use crate::raft::ids::NodeId;
-use crate::session::Simulation;
 use crate::sim::follow::is_replay;
 use crate::sim::play::statement::{Instruction, Statement};
-use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::{Flow, KeyRefusal, KeyResult, LAYER_DEFAULTS, Layer, View};
+use state::{PlayedServer, RolePlayStage};
 
 /// How long the reason for a right answer is shown, in microseconds: a base time, and a time per character.
 const READ_TIME_BASE: u64 = 1_000_000;
@@ -27,7 +27,7 @@ enum Reveal {
 pub(crate) const LAYER: Layer = Layer {
     is_open: |ui| ui.top_pane() == Some(Pane::Be),
     escape: |app| {
-        if app.ui.played.as_ref().is_some_and(PlayedServer::shows_decision) {
+        if app.ui.role_play.played().is_some_and(PlayedServer::shows_decision) {
             advance(app);
         } else {
             end(app);
@@ -37,10 +37,11 @@ pub(crate) const LAYER: Layer = Layer {
     ..LAYER_DEFAULTS
 };
 
-/// Where to start scanning the open play for `be`, the statement that starts or ends a role play. `None` if it has none.
-pub(crate) fn be_scan_start(simulation: &Simulation) -> Option<usize> {
-    let (open, _) = simulation.play()?;
-    if has_be_statement(&open.play.statements) { Some(0) } else { None }
+/// Starts scanning the open play for `be`, the statement that starts or ends a role play, if it has any.
+pub(crate) fn watch_for_be(app: &mut App) {
+    let has_be =
+        app.simulation.play().is_some_and(|(open, _)| has_be_statement(&open.play.statements));
+    app.ui.role_play.be_read_up_to = has_be.then_some(0);
 }
 
 fn has_be_statement(statements: &[Statement]) -> bool {
@@ -59,25 +60,27 @@ fn server_played_after(statements: &[Statement]) -> Option<NodeId> {
 
 /// Starts playing this server, or stops if `None`, and reports the result.
 pub(crate) fn play_as_server(app: &mut App, server: Option<NodeId>) {
-    let was_playing = app.ui.played.is_some();
+    let was_playing = app.ui.role_play.played().is_some();
     match server {
         // A replay only repeats recorded decisions, so there is nothing to ask.
         Some(_) if is_replay(app.simulation.view()) => {
-            app.ui.warn(
+            app.ui.status.warn(
                 "server processes do not wait for answers: `be` works only in simulated runs",
             );
         }
         Some(server) if app.simulation.view().node(server).is_none() => {
-            app.ui.warn(format!("there is no {server}"));
+            app.ui.status.warn(format!("there is no {server}"));
         }
         Some(server) => {
             switch_role(app, Some(server));
-            app.ui.say(format!("you are {server}: whenever it has a choice, you say what it does"));
+            app.ui
+                .status
+                .say(format!("you are {server}: whenever it has a choice, you say what it does"));
         }
         None => {
             switch_role(app, None);
             if !was_playing {
-                app.ui.say("you are not playing a server: `be s3` starts that");
+                app.ui.status.say("you are not playing a server: `be s3` starts that");
             }
         }
     }
@@ -85,7 +88,7 @@ pub(crate) fn play_as_server(app: &mut App, server: Option<NodeId>) {
 
 /// Switches to playing this server, or none.
 fn switch_role(app: &mut App, server: Option<NodeId>) {
-    let current_server = match &app.ui.played {
+    let current_server = match app.ui.role_play.played() {
         Some(played) if played.stage != RolePlayStage::Over => Some(played.role_play.server),
         _ => None,
     };
@@ -96,27 +99,50 @@ fn switch_role(app: &mut App, server: Option<NodeId>) {
         end(app);
         return;
     };
-    app.ui.resume_after_role_play();
-    app.ui.played = Some(PlayedServer::new(server));
-    app.ui.selected = server;
+    resume_clock(app);
+    app.ui.role_play.played = Some(PlayedServer::new(server));
+    app.ui.selection.move_to(server);
+}
+
+/// Pauses the clock for a question or the summary.
+fn pause_clock(app: &mut App) {
+    if let Some(played) = &mut app.ui.role_play.played {
+        played.was_running |= app.ui.clock.is_running();
+    }
+    app.ui.clock.pause();
+}
+
+/// Starts the clock if the role play has paused it.
+fn resume_clock(app: &mut App) {
+    let played = app.ui.role_play.played.as_mut();
+    if played.is_some_and(|played| std::mem::take(&mut played.was_running)) {
+        app.ui.clock.start();
+    }
+}
+
+/// Continues with the right answers and the total of an earlier sitting.
+pub(crate) fn restore_score(app: &mut App, score: (usize, usize)) {
+    if let Some(played) = &mut app.ui.role_play.played {
+        played.role_play.restore_score(app.simulation.history().here(), score);
+    }
 }
 
 /// Ends the role play and shows its summary, or dismisses the summary if it is showing.
-pub(crate) fn end(app: &mut App) {
-    let Some(played) = &mut app.ui.played else { return };
+pub fn end(app: &mut App) {
+    let Some(played) = &mut app.ui.role_play.played else { return };
     let (_, answered) = played.role_play.score();
     if played.stage != RolePlayStage::Over && answered > 0 {
         played.stage = RolePlayStage::Over;
-        app.ui.pause_for_role_play();
+        pause_clock(app);
     } else {
-        app.ui.resume_after_role_play();
-        app.ui.played = None;
+        resume_clock(app);
+        app.ui.role_play.played = None;
     }
 }
 
 /// If the played server has a choice in the next step, stops the clock and opens the question. Returns whether it did.
 pub(crate) fn open_question_if_any(app: &mut App) -> bool {
-    let Some(played) = &mut app.ui.played else { return false };
+    let Some(played) = &mut app.ui.role_play.played else { return false };
     let history = app.simulation.history();
     if !history.is_busy() {
         return false;
@@ -128,19 +154,18 @@ pub(crate) fn open_question_if_any(app: &mut App) -> bool {
     }
     played.stage = RolePlayStage::Asked;
     played.since = app.now;
-    app.ui.pause_for_role_play();
+    pause_clock(app);
     app.ui.close_overlay();
-    app.ui.clear_status();
-    app.ui.zoom = false;
-    app.ui.logs_only = false;
-    app.ui.choice_cursor.clear();
+    app.ui.status.clear();
+    app.ui.display.zoom_out();
+    app.ui.lesson.deselect_answer();
     *app.ui.pane_scroll_mut(Pane::Be) = Scroll::default();
     true
 }
 
 /// Answers as the server. The answer does not affect what the real node does.
 pub(crate) fn answer(app: &mut App, choice: usize) -> KeyResult {
-    let Some(played) = &mut app.ui.played else { return Ok(()) };
+    let Some(played) = &mut app.ui.role_play.played else { return Ok(()) };
     if let Some(is_right) = played.role_play.choose(choice) {
         reveal_decision(app, if is_right { Reveal::Briefly } else { Reveal::UntilKey });
         Ok(())
@@ -152,7 +177,7 @@ pub(crate) fn answer(app: &mut App, choice: usize) -> KeyResult {
 
 /// Runs the step that the question was about, and shows the server's reason.
 fn reveal_decision(app: &mut App, reveal: Reveal) {
-    if let Some(played) = &mut app.ui.played {
+    if let Some(played) = &mut app.ui.role_play.played {
         let reason_chars =
             played.role_play.question().map_or(0, |question| question.reason.len() as u64);
         let reading_ends_at = app.now + READ_TIME_BASE + READ_TIME_PER_CHAR * reason_chars;
@@ -167,12 +192,12 @@ fn reveal_decision(app: &mut App, reveal: Reveal) {
 
 /// Continues after an answered question, or skips an unanswered one.
 pub(crate) fn advance(app: &mut App) {
-    let Some(played) = &mut app.ui.played else { return };
+    let Some(played) = &mut app.ui.role_play.played else { return };
     match played.stage {
         RolePlayStage::Asked => reveal_decision(app, Reveal::Briefly),
         RolePlayStage::Told { .. } => {
             played.stage = RolePlayStage::Free;
-            app.ui.resume_after_role_play();
+            resume_clock(app);
         }
         RolePlayStage::Over => end(app),
         RolePlayStage::Free => {}
@@ -181,18 +206,18 @@ pub(crate) fn advance(app: &mut App) {
 
 /// Drops the open question, answer or summary when the user moves to another moment.
 pub(crate) fn leave_question(app: &mut App) {
-    let Some(played) = &mut app.ui.played else { return };
+    let Some(played) = &mut app.ui.role_play.played else { return };
     if played.is_played() && played.pauses_run() {
         played.stage = RolePlayStage::Free;
-        app.ui.stay_paused_after_role_play();
+        played.was_running = false;
     } else if played.stage == RolePlayStage::Over {
-        app.ui.played = None;
+        app.ui.role_play.played = None;
     }
 }
 
 /// When the run will continue by itself after an answer, on the window's clock.
 pub(crate) fn continues_at(app: &App) -> Option<u64> {
-    match app.ui.played.as_ref()?.stage {
+    match app.ui.role_play.played()?.stage {
         RolePlayStage::Told { until } => until,
         _ => None,
     }
@@ -209,24 +234,24 @@ pub fn continue_if_due(app: &mut App, now: u64) -> bool {
 
 /// Applies the play's `be` statements as the user moves forward or back through it. A replay ends the role play.
 pub(crate) fn apply_be_statements(app: &mut App) {
-    if app.ui.played.is_some() && is_replay(app.simulation.view()) {
-        app.ui.played = None;
+    if app.ui.role_play.played().is_some() && is_replay(app.simulation.view()) {
+        app.ui.role_play.played = None;
     }
-    let Some(old_position) = app.ui.be_read_up_to else { return };
+    let Some(old_position) = app.ui.role_play.be_read_up_to else { return };
     let Some((open, position)) = app.simulation.play() else { return };
-    app.ui.be_read_up_to = Some(position);
+    app.ui.role_play.be_read_up_to = Some(position);
     let statements = &open.play.statements;
     if position > old_position && has_be_statement(&statements[old_position..position]) {
         switch_role(app, server_played_after(&statements[old_position..position]));
     } else if position < old_position && has_be_statement(&statements[position..old_position]) {
-        app.ui.played = None;
+        app.ui.role_play.played = None;
         switch_role(app, server_played_after(&statements[..position]));
     }
 }
 
 /// Whether Esc would end the role play, in which the user decides for one server and sees only what it sees.
 pub(crate) fn is_ended_by_escape(view: &View<'_>) -> bool {
-    let is_answer_shown = view.ui.played.as_ref().is_some_and(PlayedServer::shows_decision);
+    let is_answer_shown = view.ui.role_play.played().is_some_and(PlayedServer::shows_decision);
     let has_other_thing_to_close = match view.top_pane() {
         Some(top) => top != Pane::Be,
         None => view.ui.has_view_to_leave(),

@@ -5,9 +5,9 @@ pub(crate) mod keys;
 
 use crate::session::shipped_play;
 use crate::sim::cluster::Action;
-use crate::tui::features::alarm;
 use crate::tui::features::lesson::tasks;
-use crate::tui::state::{App, Pane};
+use crate::tui::features::{actions, alarm};
+use crate::tui::state::{App, Overlay, Pane};
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use crate::tui::view_model::{KeyResult, prose};
 use draw::{find_line, play_name, selected_rule};
@@ -15,7 +15,7 @@ use draw::{find_line, play_name, selected_rule};
 /// Opens the rule list, with the cursor on the rule that the task says to switch off. Failing that, the cursor is on the
 /// first rule that is off, or else on one that the open play names.
 pub(crate) fn open(app: &mut App) {
-    app.ui.open_pane(Pane::Rules);
+    app.ui.open_overlay(Overlay::Rules);
     let rules = app.simulation.view().rules();
     let rule_to_break = app.simulation.attempt().and_then(|attempt| attempt.rule_to_break());
     let line = match rule_to_break {
@@ -53,8 +53,8 @@ pub(crate) fn toggle_selected(app: &mut App) -> KeyResult {
     } else {
         format!("{rule} is off")
     };
-    app.ui.say(status);
-    app.start_action(action)
+    app.ui.status.say(status);
+    actions::start_action(app, action)
 }
 
 /// Opens the play of the rule under the cursor.

@@ -10,7 +10,7 @@ const SHOW_PREVIOUS: KeyHandler = |app| answers::send(app, Command::Previous);
 pub(crate) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
     &[char_key('I', editor::open)],
-    Unless("own logs", |view| view.ui.log_panes.answers.is_some(), "edit logs"),
+    Unless("own logs", |view| view.ui.what_if.answers.is_some(), "edit logs"),
 )
 .id(BindingId::EnterLogs)
 .help("ask \"what if\": edit the logs and state on screen, or type or paste your own logs")
@@ -84,7 +84,7 @@ pub(crate) const ADD_SERVERS: KeyBinding =
 
 /// Whether the answers are being presented. Space then shows the next one instead of starting the clock.
 pub(crate) fn are_presented(view: &View<'_>) -> bool {
-    view.ui.shown_answers().is_some_and(|pane| pane.is_quiz() || view.ui.presents)
+    view.ui.shown_answers().is_some_and(|pane| pane.is_quiz() || view.ui.display.presents())
 }
 
 const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {

@@ -4,8 +4,9 @@ use crate::sim::cluster::NodeView;
 use crate::sim::exam::Subject;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::cluster_panes::logs::given;
+use crate::tui::features::causes;
 use crate::tui::state::layout::Layout;
-use crate::tui::state::{self, Mode, Pane};
+use crate::tui::state::{Mode, Pane};
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::widgets::log_answers::{AnswersPane, Canvas};
@@ -42,8 +43,8 @@ fn texts(view: &View<'_>) -> Vec<String> {
 }
 
 /// Returns the question for the `w` (why) key, which is about the selected answer's server or first entry.
-fn why(view: &View<'_>) -> state::Subject {
-    state::Subject::Question(match view.ui.shown_answers().and_then(AnswersPane::subject) {
+fn why(view: &View<'_>) -> causes::state::Subject {
+    causes::state::Subject::Question(match view.ui.shown_answers().and_then(AnswersPane::subject) {
         Some(Subject::Occurrence) => WhyQuestion::Nothing,
         Some(Subject::Election(server)) => WhyQuestion::NotLeader(server),
         Some(Subject::Entries(term, first, _)) => {

@@ -1,13 +1,12 @@
 //! Opens [`LogEditor`], passes input to it, and makes its edit.
 
+use super::state::{FaultEdit, LogsPurpose, PendingLogs};
 use super::{answers, draw};
 use crate::session::{Simulation, given_state};
 use crate::sim::exam::{Analysis, RunFacts, omissions};
 use crate::sim::history::Moment;
 use crate::tui::features::prompt;
-use crate::tui::state::log_panes::FaultEdit;
-use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs};
+use crate::tui::state::{App, Mode, PromptKind};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::line_editor::Edit;
 use crate::tui::view_model::keymap::{self, BindingId};
@@ -22,14 +21,14 @@ const TYPE_AHEAD_SLICES: usize = 400;
 
 /// The editor covers all panes, and takes every key and click.
 pub(crate) static LAYER: Layer = Layer {
-    is_open: |ui| ui.log_panes.is_editing(),
+    is_open: |ui| ui.what_if.is_editing(),
     modes: Some(&[Mode::Editor, Mode::Everywhere]),
     capture_key: press,
     paste: |app, text| Ok(paste(app, text)),
     click,
     wheel: |_, _, _| Flow::Handled,
     caret: Some(|view, layout| {
-        view.ui.log_panes.editor.as_ref()?.caret(draw::editor_canvas(view, layout))
+        view.ui.what_if.editor.as_ref()?.caret(draw::editor_canvas(view, layout))
     }),
     spoken_text,
     ..LAYER_DEFAULTS
@@ -37,25 +36,25 @@ pub(crate) static LAYER: Layer = Layer {
 
 /// Opens the editor with the moment on screen, or with the draft that was left at this moment.
 pub(crate) fn open(app: &mut App) {
-    app.ui.pause_clock();
-    app.ui.prompt = None;
+    app.ui.clock.pause();
+    app.ui.prompt.close();
     let history = app.simulation.history();
-    let panes = &app.ui.log_panes;
+    let panes = &app.ui.what_if;
     let has_draft = panes.draft_moment.is_some_and(|moment| history.is_at(moment));
     if let Some(mut editor) = panes.last_editor.as_ref().filter(|_| has_draft).cloned() {
-        editor.reopen(app.ui.selected);
+        editor.reopen(app.ui.selection.server());
         show(app, editor);
-        app.ui.say("this is your earlier draft: Ctrl-Z discards it");
+        app.ui.status.say("this is your earlier draft: Ctrl-Z discards it");
     } else {
-        let history = app.ui.preferences.entered_logs.lines().to_vec();
-        let last = app.ui.log_panes.last_editor.as_deref();
-        let editor = LogEditor::new(original_state(app), app.ui.selected, last, history);
+        let history = app.preferences.entered_logs.lines().to_vec();
+        let last = app.ui.what_if.last_editor.as_deref();
+        let editor = LogEditor::new(original_state(app), app.ui.selection.server(), last, history);
         show(app, Box::new(editor));
     }
 }
 
 pub(crate) fn show(app: &mut App, editor: Box<LogEditor>) {
-    app.ui.log_panes.editor = Some(editor);
+    app.ui.what_if.editor = Some(editor);
     send(app, |_| Request::Analyse);
 }
 
@@ -65,8 +64,8 @@ pub(super) fn close(app: &mut App) {
 
 /// Closes the editor, and keeps a copy if it has edits.
 fn take_editor(app: &mut App, draft_moment: Option<Moment>) -> Option<Box<LogEditor>> {
-    app.pending_logs = None;
-    let panes = &mut app.ui.log_panes;
+    app.ui.what_if.pending = None;
+    let panes = &mut app.ui.what_if;
     let mut editor = panes.editor.take()?;
     // A copy of the run is large, and is made again if the editor is reopened.
     editor.set_edited_run(None);
@@ -106,7 +105,7 @@ fn original_state(app: &App) -> Result<Original, String> {
 
 /// Continues `:logs ` in the editor, which previews the logs and accepts several lines.
 pub(crate) fn open_if_typed(app: &mut App) {
-    if let Some(prompt) = app.ui.prompt.as_ref().filter(|it| it.kind() == PromptKind::Command)
+    if let Some(prompt) = app.ui.prompt.get().filter(|it| it.kind() == PromptKind::Command)
         && let Some((command, logs)) = prompt.text().split_at_checked(LOGS_COMMAND.len())
         && command.eq_ignore_ascii_case(LOGS_COMMAND)
     {
@@ -120,7 +119,7 @@ pub(crate) fn open_if_typed(app: &mut App) {
 fn press(app: &mut App, key: Key) -> InputResult {
     let key = script::to_ascii_key(key);
     if let Some(meaning) = keymap::meaning(key, &app.view()) {
-        app.ui.clear_status();
+        app.ui.status.clear();
         app.run_binding(meaning?);
     } else if let KeyCode::Char(character) = key.code
         && key.types()
@@ -136,7 +135,7 @@ fn press(app: &mut App, key: Key) -> InputResult {
 
 /// A file that fails to open or to save can open the prompt at any time. That line then gets the paste.
 fn paste(app: &mut App, text: &str) -> Flow {
-    if app.ui.prompt.is_some() {
+    if app.ui.prompt.is_open() {
         return Flow::Passed;
     }
     send(app, |editor| editor.paste(text));
@@ -145,59 +144,59 @@ fn paste(app: &mut App, text: &str) -> Flow {
 
 fn click(app: &mut App, position: Position) -> Flow {
     let has_pressed_key = app.click_key_hint(position);
-    if !has_pressed_key && let Some(mut editor) = app.ui.log_panes.editor.take() {
-        editor.click(draw::editor_canvas(&app.view(), &app.layout), position);
-        app.ui.log_panes.editor = Some(editor);
-        app.ui.clear_status();
+    if !has_pressed_key && let Some(mut editor) = app.ui.what_if.editor.take() {
+        editor.click(draw::editor_canvas(&app.view(), app.frame.layout()), position);
+        app.ui.what_if.editor = Some(editor);
+        app.ui.status.clear();
     }
     Flow::Handled
 }
 
 /// An open prompt is read instead, because it shows why it was opened.
 fn spoken_text(view: &View<'_>) -> Option<String> {
-    let editor = view.ui.log_panes.editor.as_ref().filter(|_| view.ui.prompt.is_none())?;
+    let editor = view.ui.what_if.editor.as_ref().filter(|_| !view.ui.prompt.is_open())?;
     Some(editor.spoken_text(!view.shows().log_verdict))
 }
 
 /// Lets the editor do something, and carries out its request.
 pub(super) fn send(app: &mut App, act: impl FnOnce(&mut LogEditor) -> Request) {
-    app.ui.clear_status();
-    let Some(editor) = &mut app.ui.log_panes.editor else { return };
+    app.ui.status.clear();
+    let Some(editor) = &mut app.ui.what_if.editor else { return };
     match act(editor) {
         Request::Nothing => {}
         Request::Analyse => analyse_edit(app),
         Request::AnalyseAndSay(message) => {
             analyse_edit(app);
-            app.ui.say(message);
+            app.ui.status.say(message);
         }
-        Request::Refuse(reason) => app.ui.say(reason),
+        Request::Refuse(reason) => app.ui.status.say(reason),
     }
 }
 
 fn analyse_edit(app: &mut App) {
-    let Some(editor) = &mut app.ui.log_panes.editor else { return };
+    let Some(editor) = &mut app.ui.what_if.editor else { return };
     let edited_run = fault_line(editor).and_then(|line| app.simulation.copy_after(&line));
     editor.set_edited_run(edited_run);
     let analysis = analysis_of_faults(editor, &app.simulation).or_else(|| editor.analysis());
-    app.pending_logs =
+    app.ui.what_if.pending =
         analysis.map(|analysis| PendingLogs { analysis, purpose: LogsPurpose::Editor });
 }
 
 /// Makes the edit in this run if it only changes faults, and otherwise starts a new run.
 pub(super) fn accept_edit(app: &mut App) -> KeyResult {
-    let Some(statements) = app.ui.log_panes.editor.as_ref().and_then(|it| it.statements()) else {
+    let Some(statements) = app.ui.what_if.editor.as_ref().and_then(|it| it.statements()) else {
         return start_edited_run(app);
     };
     let line = statements.join("; ");
     if line.is_empty() {
-        app.ui.say("nothing was changed, so this run goes on");
+        app.ui.status.say("nothing was changed, so this run goes on");
     } else {
         app.check_idle()?;
         let before = app.simulation.history().here();
         prompt::run_statements(app, &line)?;
         app.simulation.finish_work();
         let after = app.simulation.history().here();
-        app.ui.log_panes.fault_edits.push(FaultEdit { before, after });
+        app.ui.what_if.fault_edits.push(FaultEdit { before, after });
         say_how_to_return(app, "applied the edit to this run");
     }
     take_editor(app, None);
@@ -206,22 +205,22 @@ pub(super) fn accept_edit(app: &mut App) -> KeyResult {
 
 pub(super) fn say_how_to_return(app: &mut App, news: &str) {
     let key = app.view().keymap.key_name(BindingId::Return);
-    app.ui.say_as_fallback(format!("{news}; {key} returns to the original"));
+    app.ui.status.say_as_fallback(format!("{news}; {key} returns to the original"));
 }
 
 /// Closes the editor, and opens the new run as soon as its answers are complete.
 fn start_edited_run(app: &mut App) -> KeyResult {
-    let Some(editor) = &mut app.ui.log_panes.editor else { return Ok(()) };
+    let Some(editor) = &mut app.ui.what_if.editor else { return Ok(()) };
     editor.check_text()?;
     if editor.edits_moment() {
         (0..TYPE_AHEAD_SLICES).for_each(|_| answers::continue_analysis(app));
-        if app.pending_logs.is_some() {
+        if app.ui.what_if.is_analysing() {
             return Err("still checking this state: press Enter when the verdict appears".into());
         }
     }
     let Some(editor) = take_editor(app, None) else { return Ok(()) };
     if !editor.edits_moment() {
-        app.ui.preferences.entered_logs.remember(&editor.text());
+        app.preferences.entered_logs.remember(&editor.text());
     }
     if let Some(answers) = editor.answers().cloned() {
         answers::open_given_state(app, answers, Some(editor));
@@ -235,16 +234,16 @@ fn start_edited_run(app: &mut App) -> KeyResult {
 pub(super) fn switch_to_entered(app: &mut App, simulation: Simulation) {
     let is_worth_returning =
         given_state::is_what_if(&simulation) || !app.simulation.history().tree().is_blank();
-    let last_editor = app.ui.log_panes.last_editor.clone();
+    let last_editor = app.ui.what_if.last_editor.clone();
     app.switch_to(simulation);
-    app.ui.log_panes.last_editor = last_editor;
-    app.ui.log_panes.has_original_run = is_worth_returning;
+    app.ui.what_if.last_editor = last_editor;
+    app.ui.what_if.has_original_run = is_worth_returning;
 }
 
 /// Returns to the state that the user last entered or edited in this run. Returns `false` if there is none.
 pub(crate) fn restart_edit(app: &mut App) -> bool {
     let history = app.simulation.history();
-    let edit = app.ui.log_panes.last_fault_edit(history);
+    let edit = app.ui.what_if.last_fault_edit(history);
     if let Some(edit) = edit.filter(|edit| !history.is_at(edit.after)) {
         app.simulation.stop();
         let result = app.simulation.go_to(edit.after);
@@ -252,11 +251,11 @@ pub(crate) fn restart_edit(app: &mut App) -> bool {
         if app.simulation.is_in_past() {
             app.simulation.fork();
         }
-        app.ui.say("back at the edited state: press R again to start from the beginning");
+        app.ui.status.say("back at the edited state: press R again to start from the beginning");
     } else if given_state::start_play(&app.simulation).is_some() {
         app.simulation.start_over();
         given_state::run_to_given_state(&mut app.simulation);
-        app.ui.say("started again from the state that you entered");
+        app.ui.status.say("started again from the state that you entered");
     } else {
         return false;
     }

@@ -15,7 +15,7 @@ pub(crate) const RETURN: KeyBinding = row(
 .within(PANES_AND_LISTS)
 .refusal(returning::refusal)
 // A larger window names the key in its top line.
-.urgent_if(|view| view.ui.last_frame.size_class() == SizeClass::Tiny)
+.urgent_if(|view| view.frame.size_class() == SizeClass::Tiny)
 .footer(4);
 
 pub(crate) const ACCEPT: KeyBinding =
@@ -27,7 +27,7 @@ pub(crate) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
     &[ctrl_key('o', |app| editor::send(app, LogEditor::toggle_new_run))],
     Unless(
         "new run",
-        |view| view.ui.log_panes.editor.as_deref().is_some_and(LogEditor::wants_new_run),
+        |view| view.ui.what_if.editor.as_deref().is_some_and(LogEditor::wants_new_run),
         "same run",
     ),
 )
@@ -77,8 +77,8 @@ pub(crate) const CLEAR: KeyBinding =
         .footer(6);
 
 pub(crate) const TOGGLE_ANSWERS: KeyBinding = editor_row(
-    &[named_key(Tab, |app| app.ui.preferences.hides_log_answers ^= true)],
-    Unless("quiz", |view| view.ui.preferences.hides_log_answers, "answers"),
+    &[named_key(Tab, |app| app.preferences.hides_log_answers ^= true)],
+    Unless("quiz", |view| view.preferences.hides_log_answers, "answers"),
 )
 .help("in the editor: hide the answers, or show them")
 .footer(7);

@@ -6,3 +6,4 @@ pub(crate) mod draw;
 pub(crate) mod editor;
 pub(crate) mod keys;
 pub(crate) mod returning;
+pub(crate) mod state;

@@ -12,7 +12,8 @@ use super::window::{Device, Window};
 use crate::session::course::progress::{ASK_AGAIN_AFTER, CourseProgress};
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::cluster::Setup;
-use crate::tui::app::handlers::export::ExportError;
+use crate::tui::features::chaos;
+use crate::tui::features::saving::ExportError;
 use crate::tui::screen::screen_reader::screen_reader_text;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::Input;
@@ -103,17 +104,17 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
     };
     simulation.set_bytes_max(RUN_BYTES_MAX);
     let mut app = App::new(simulation);
-    app.ui.preferences.in_browser = true;
+    app.preferences.in_browser = true;
     let is_ascii = false;
-    app.ui.preferences.theme = Theme::new(Palette::Dark, is_ascii);
-    app.ui.preferences.follows_background = true;
+    app.preferences.theme = Theme::new(Palette::Dark, is_ascii);
+    app.preferences.follows_background = true;
     let (course, age) = page.course();
-    app.ui.preferences.course.progress = CourseProgress::read(&course);
-    app.ui.preferences.course.is_old = age >= ASK_AGAIN_AFTER;
+    app.preferences.course.progress = CourseProgress::read(&course);
+    app.preferences.course.is_old = age >= ASK_AGAIN_AFTER;
     app.restore_earlier_runs(stored.earlier);
-    let error = if starts_chaos { app.start_chaos().err() } else { error };
+    let error = if starts_chaos { chaos::start(&mut app).err() } else { error };
     if let Some(error) = error {
-        app.ui.warn(error);
+        app.ui.status.warn(error);
     }
     Window::new(
         app,
@@ -134,7 +135,7 @@ impl<P: WebPage> Window<Browser<P>> {
         let inputs = self.device.screen.decode(bytes);
         let wants_to_quit = self.turn(&inputs);
         if wants_to_quit {
-            self.app.ui.say("to leave, close the tab");
+            self.app.ui.status.say("to leave, close the tab");
         }
         self.update_page()
     }
@@ -158,9 +159,9 @@ impl<P: WebPage> Window<Browser<P>> {
         let reduces_motion = self.device.page.prefers_reduced_motion();
         if reduces_motion != self.device.reduces_motion {
             self.device.reduces_motion = reduces_motion;
-            self.app.ui.preferences.set_motion(!reduces_motion);
+            self.app.preferences.set_motion(!reduces_motion);
         }
-        self.device.screen.set_palette(self.app.ui.preferences.theme.palette);
+        self.device.screen.set_palette(self.app.preferences.theme.palette);
         let Ok(()) = self.draw_if_due();
         self.wait()
     }
@@ -194,13 +195,14 @@ impl<P: WebPage> Device for Browser<P> {
         self.screen.put_cursor(app.caret());
         self.screen.show(&mut self.page);
         self.run_writer.write(app, &mut self.page);
-        if !app.unsaved_results.is_empty() {
+        let results = app.outbox.take_results();
+        if !results.is_empty() {
             let saved = update_course(&mut self.page, |course| {
-                for result in app.unsaved_results.drain(..) {
+                for result in results {
                     course.record_result(&result);
                 }
             });
-            app.ui.preferences.course.progress.problems = saved.problems;
+            app.preferences.course.progress.problems = saved.problems;
         }
         let view = app.view();
         self.screen.announce(screen_reader_text(&view), &mut self.page);

@@ -50,15 +50,15 @@ pub(super) struct RunWriter {
 impl RunWriter {
     pub(super) fn write(&mut self, app: &mut App, page: &mut impl WebPage) {
         let has_chaos = app.simulation.chaos.is_some();
-        if (has_chaos, app.run_switches) != (self.has_chaos, self.run_switches) {
-            (self.has_chaos, self.run_switches) = (has_chaos, app.run_switches);
+        if (has_chaos, app.runs.switch_count()) != (self.has_chaos, self.run_switches) {
+            (self.has_chaos, self.run_switches) = (has_chaos, app.runs.switch_count());
             // The stored text is outdated, so write all of it, even if nothing was done in this run.
             app.simulation.journal.forget();
             app.simulation.journal.file = Some(0);
         }
         match app.simulation.take_file_change() {
             Some(FileChange::Whole(session)) => {
-                let parts = app.other_runs_with_work().map(whole_text);
+                let parts = app.runs.with_work().map(whole_text);
                 let parts = parts.chain(has_chaos.then(|| CHAOS.to_owned()));
                 let head: String = parts.map(|part| part + SEPARATOR).collect();
                 self.head_len = head.len();

@@ -12,8 +12,8 @@ use super::{clipboard, environment, files};
 use crate::session::reloading::{self, PlayFile, Version};
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
-use crate::tui::app::handlers::export::ExportError;
-use crate::tui::features::{help, lesson};
+use crate::tui::features::saving::ExportError;
+use crate::tui::features::{help, lesson, reload};
 use crate::tui::frontends::window::{Device, Window};
 use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane};
@@ -75,7 +75,7 @@ pub(crate) fn run(
         last_written: None,
     };
     let mut window = Window::new(app, terminal);
-    window.app.ui.preferences.home = environment::home_folder();
+    window.app.preferences.home = environment::home_folder();
     lesson::score::mention_unfinished_problem(&mut window.app);
     if let Some(warning) = window.device.files.course.damage_warning() {
         window.warn(warning);
@@ -89,7 +89,7 @@ pub(crate) fn run(
     if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
         window.save_lesson_progress();
-        window.device.course.add_results(window.app.unsaved_results.drain(..));
+        window.device.course.add_results(window.app.outbox.take_results());
         window.device.course.save();
     }
     for run in open_runs(&window.app) {
@@ -105,8 +105,7 @@ pub(crate) fn run(
 
 /// The runs that were left or set aside, and then the current one.
 fn open_runs(app: &App) -> Vec<&Simulation> {
-    let others = app.left_runs.iter().chain(&app.earlier_runs);
-    others.map(|run| &run.simulation).chain([&app.simulation]).collect()
+    app.runs.iter().map(|run| &run.simulation).chain([&app.simulation]).collect()
 }
 
 fn event_loop(
@@ -116,10 +115,10 @@ fn event_loop(
     let is_remote = environment::is_remote();
     let mut reported_progress_failure = None;
     loop {
-        window.device.screen.update_background_color(&mut window.app.ui.preferences);
+        window.device.screen.update_background_color(&mut window.app.preferences);
         window.draw_if_due()?;
         let written = window.device.screen.take_written_byte_count();
-        if is_remote || !window.app.ui.preferences.has_motion() {
+        if is_remote || !window.app.preferences.has_motion() {
             window.delay_next_frame(written * 1_000_000 / SLOW_LINK_RATE);
         }
         // A failure to save is reported only once, so wait until no key is pending: it would clear the warning.
@@ -164,7 +163,7 @@ fn event_loop(
 }
 
 fn watched_file(app: &App) -> Option<&PlayFile> {
-    reloading::file_of(&app.simulation).filter(|_| app.can_handle_file_change())
+    reloading::file_of(&app.simulation).filter(|_| reload::can_handle_file_change(&app))
 }
 
 fn check_watched_file(window: &mut Window<Terminal<'_>>) {
@@ -172,13 +171,13 @@ fn check_watched_file(window: &mut Window<Terminal<'_>>) {
     let terminal = &mut window.device;
     match terminal.watcher.poll(file, terminal.clock.now()) {
         None => {}
-        Some(Change::Gone) => window.change_app(App::on_file_missing),
+        Some(Change::Gone) => window.change_app(reload::on_file_missing),
         Some(Change::Saved(version)) => {
             if terminal.last_written.take() == Some(version) {
                 reloading::notice(&mut window.app.simulation, Some(version));
             } else {
                 let result = terminal.open(&file.path);
-                window.change_app(|app| app.on_file_changed(version, result));
+                window.change_app(|app| reload::on_file_changed(app, version, result));
             }
         }
     }
@@ -187,12 +186,13 @@ fn check_watched_file(window: &mut Window<Terminal<'_>>) {
 impl Terminal<'_> {
     /// Saves the app's new practice results, and gives it those that other windows have saved.
     fn save_results(&mut self, app: &mut App) {
-        if app.unsaved_results.is_empty() {
+        let results = app.outbox.take_results();
+        if results.is_empty() {
             return;
         }
-        self.course.add_results(app.unsaved_results.drain(..));
+        self.course.add_results(results);
         if let Some(saved) = self.course.save() {
-            app.ui.preferences.course.progress.problems = saved.problems;
+            app.preferences.course.progress.problems = saved.problems;
         }
     }
 }
@@ -227,8 +227,9 @@ impl Device for Terminal<'_> {
             prepare_help_search();
         }
         self.files.run_files.close_all_but(&open_runs(app));
-        let selected_row = |frame: &Buffer| panes::selected_row(&app.view(), &app.layout, frame);
-        self.screen.put_cursor(app.caret(), selected_row, &app.ui.preferences.theme);
+        let selected_row =
+            |frame: &Buffer| panes::selected_row(&app.view(), app.frame.layout(), frame);
+        self.screen.put_cursor(app.caret(), selected_row, &app.preferences.theme);
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))?;
         self.save_results(app);
         Ok(())

@@ -30,16 +30,17 @@ fn can_follow_advice(view: &View<'_>) -> bool {
         || simulation.repeated_action().is_some()
         || simulation.chaos.as_ref().is_some_and(Chaos::is_about_to_act);
     // With a client that writes all the time, looking ahead would make each key slow.
-    let is_busy = view.ui.is_running || simulation.is_busy() || view.cluster.load().is_some();
+    let is_busy =
+        view.ui.clock.is_running() || simulation.is_busy() || view.cluster.load().is_some();
     let needs_other_keys = view.top_pane().is_some()
-        || view.ui.log_panes.is_editing()
-        || view.ui.focused_pane() == Pane::Network;
+        || view.ui.what_if.is_editing()
+        || view.ui.selection.focused_pane() == Pane::Network;
     !has_script
         && !is_busy
         && !needs_other_keys
         && !view.hides_answers
         && !view.is_replay()
-        && !view.ui.presents
+        && !view.ui.display.presents()
 }
 
 /// In a contested election, explains why the header counts fewer votes for a candidate than the server table shows.

@@ -66,10 +66,10 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         name_width = NAME_WIDTH;
     }
     draw_clock(view, name_width, &mut pen);
-    if let Some(played) = &view.ui.played
+    if let Some(played) = view.ui.role_play.played()
         && played.is_played()
     {
-        let role_play = &played.role_play;
+        let role_play = played.role_play();
         let score = match role_play.score() {
             (_, 0) => String::new(),
             (correct, total) => format!(": {correct} of {total} right"),
@@ -94,7 +94,7 @@ pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
         spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.badge())]);
     }
     // While a role play waits for an answer, the key is not available.
-    if view.can_return() && width >= WIDTH_WITH_RETURN_KEY && !view.ui.is_paused_for_role_play() {
+    if view.can_return() && width >= WIDTH_WITH_RETURN_KEY && !view.ui.role_play.pauses_run() {
         let key = view.keymap.key_name(BindingId::Return);
         let names_mark =
             width >= WIDTH_WITH_RETURN_TARGET && view.returns_to_mark() && !view.can_leave_edit();
@@ -131,8 +131,8 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
     let theme = view.theme;
     let run_state = if view.clock.is_slowed {
         Span::styled("  SLOW  ", theme.loud().bold().patch(theme.track()))
-    } else if view.ui.is_running {
-        Span::styled(format!(" RUN {} ", view.ui.preferences.speed().label), theme.loud().bold())
+    } else if view.ui.clock.is_running() {
+        Span::styled(format!(" RUN {} ", view.preferences.speed().label), theme.loud().bold())
     } else if view.simulation.is_live() {
         Span::styled(" LIVE ", theme.loud().bold())
     } else if view.has_gone_back() {

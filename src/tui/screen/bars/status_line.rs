@@ -3,10 +3,11 @@
 //! A user who clicks or taps needs the footer's keys, so the message may stand beside or above them instead.
 
 use crate::raft::text::visible;
-use crate::tui::state::{StatusLine, Ui};
+use crate::tui::state::StatusLine;
 use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -16,14 +17,15 @@ const HEIGHT_MAX: usize = 6;
 const KEYS_WIDTH_MIN: u16 = 18;
 
 /// The columns at the left of the footer that the status line leaves to the keys.
-pub(crate) fn width_for_keys(ui: &Ui, width: u16) -> u16 {
-    let Some(status) = &ui.status else { return width };
+pub(crate) fn width_for_keys(view: &View<'_>, width: u16) -> u16 {
+    let ui = view.ui;
+    let Some(status) = ui.status.line() else { return width };
     let spare_width = width.saturating_sub(columns(&status.text).saturating_add(2));
-    if ui.presents || ui.log_panes.is_editing() {
+    if ui.display.presents() || ui.what_if.is_editing() {
         0
-    } else if ui.has_answered && spare_width >= KEYS_WIDTH_MIN {
+    } else if ui.lesson.has_answered() && spare_width >= KEYS_WIDTH_MIN {
         spare_width
-    } else if ui.preferences.in_browser {
+    } else if view.preferences.in_browser {
         width
     } else {
         0
@@ -31,9 +33,10 @@ pub(crate) fn width_for_keys(ui: &Ui, width: u16) -> u16 {
 }
 
 /// The rows that the status takes above the footer.
-pub(crate) fn extra_height(ui: &Ui, width: u16) -> u16 {
-    let Some(status) = ui.status.as_ref().filter(|_| ui.prompt.is_none()) else { return 0 };
-    let is_in_footer = width_for_keys(ui, width) < width;
+pub(crate) fn extra_height(view: &View<'_>, width: u16) -> u16 {
+    let ui = view.ui;
+    let Some(status) = ui.status.line().filter(|_| !ui.prompt.is_open()) else { return 0 };
+    let is_in_footer = width_for_keys(view, width) < width;
     cells(lines(status, width).len()).saturating_sub(u16::from(is_in_footer))
 }
 

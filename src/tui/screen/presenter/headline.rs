@@ -38,14 +38,16 @@ pub(super) fn draw_headline(
     }
     if view.clock.is_slowed {
         status.push_str("SLOW  ");
-    } else if view.ui.is_running {
+    } else if view.ui.clock.is_running() {
         status.push_str("clock running  ");
-    } else if view.simulation.page() == Some(Page::Introduction) && view.ui.medium.has_keys() {
+    } else if view.simulation.page() == Some(Page::Introduction)
+        && view.ui.display.medium().has_keys()
+    {
         status.push_str("n: next  ");
-    } else if view.has_gone_back() && view.ui.medium.slide().is_none() {
+    } else if view.has_gone_back() && view.ui.display.medium().slide().is_none() {
         let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
     }
-    if view.ui.scene.shown == Some(Scene::Election)
+    if view.frame.scene() == Some(Scene::Election)
         && view.shows().majority
         && let Some(tally) = view.first_candidate().and_then(|it| view.facts.votes(it))
     {
@@ -98,7 +100,7 @@ pub(super) fn draw_headline(
 
 /// The number of this page or slide, and how many pages there are.
 fn page_counter(view: &View<'_>) -> Option<(String, usize)> {
-    match view.ui.medium.slide() {
+    match view.ui.display.medium().slide() {
         Some(slide) => slide.counter.clone(),
         None => view.simulation.text_counts().map(|texts| (texts.told.to_string(), texts.all)),
     }
@@ -112,7 +114,7 @@ fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> boo
 /// Elapsed time and the current chapter's planned slot: ` 21 min, plan 17-22`. The audience sees it too, so it does not
 /// flag an overrun.
 fn lecture_clock(view: &View<'_>) -> Option<String> {
-    let minute = view.ui.minute.filter(|_| view.ui.preferences.shows_lecture_time)?;
+    let minute = view.frame.minute().filter(|_| view.preferences.shows_lecture_time)?;
     let chapter = view.simulation.narrator().chapter()?;
     let until = chapter.until.map_or(String::new(), |until| until.to_string());
     Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))

@@ -56,7 +56,7 @@ fn logs_height(view: &View<'_>, layout: &Layout) -> u16 {
 /// Whether the headline offers the zoomed logs, because a conflict's commands do not fit.
 pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     let table = Rect { height: logs_height(view, layout) - 1, ..layout.area };
-    match view.ui.scene.shown {
+    match view.frame.scene() {
         Some(Scene::Overview) => logs::offers_zoom(view, TableKind::Presenter, table),
         Some(Scene::Repair) => {
             logs::offers_zoom(view, TableKind::Repair, logs::repair::table_area(table))
@@ -86,8 +86,8 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) -> Dra
     }
     let (headline, rest) = split_top(area, 1);
     let is_headline_cut = !draw_headline(view, offers_zoom(view, layout), headline, buffer);
-    let text_area = match view.ui.scene.shown {
-        _ if view.ui.zoom => {
+    let text_area = match view.frame.scene() {
+        _ if view.ui.display.is_zoomed() => {
             panes::draw(view, layout, buffer);
             Rect::ZERO
         }
@@ -113,7 +113,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) -> Dra
 }
 
 fn fitted_text(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    let lines = match view.ui.medium.slide() {
+    let lines = match view.ui.display.medium().slide() {
         Some(page) => slide::lines(view, page, area),
         None => text_lines(view, area),
     };
@@ -129,7 +129,7 @@ fn above_list(view: &View<'_>, layout: &Layout, text: Rect) -> Rect {
 /// Draws the text beside the ring or below the logs, and returns its area. While a line is typed, its completions take
 /// precedence.
 fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) -> Rect {
-    if let Some(prompt) = &view.ui.prompt {
+    if let Some(prompt) = view.ui.prompt.get() {
         if !prompt.candidates().is_empty() {
             wipe(layout.completions, buffer);
         }
@@ -153,7 +153,7 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         client_line = Rect::ZERO;
     }
     let network_width = network_width(view, layout, below);
-    let (pane, width) = if view.ui.stores {
+    let (pane, width) = if view.ui.display.shows_stores() {
         (Pane::Store, network_width.max(STORE_WIDTH))
     } else {
         (Pane::Network, network_width)
@@ -165,9 +165,9 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         clients::draw(view, &store::requests::listed(view, store_area), client_line, buffer);
     };
     let (_, band) = split_left(Rect { height: BAND_HEIGHT, ..right }, 1);
-    let mut has_band = layout.has_band && !view.ui.stores;
+    let mut has_band = layout.has_band && !view.ui.display.shows_stores();
     // Completions replace the text.
-    if let Some(prompt) = &view.ui.prompt {
+    if let Some(prompt) = view.ui.prompt.get() {
         draw_pane(left, buffer);
         if has_band && prompt.candidates().is_empty() {
             store::band::draw(view, band, buffer);
@@ -183,7 +183,8 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
         Rect { width: text.width.saturating_sub(1), height: text.height + spare_lines, ..text }
     };
     let mut text = inside_margins(right);
-    let is_title = view.ui.medium.slide().is_some_and(|it| matches!(it.kind, SlideKind::Title(_)));
+    let is_title =
+        view.ui.display.medium().slide().is_some_and(|it| matches!(it.kind, SlideKind::Title(_)));
     if is_title || is_page_too_long(view, text) {
         text = inside_margins(below);
         has_band = false;
@@ -196,7 +197,9 @@ fn draw_overview(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buff
     // A long text covers the band, but not while the clock runs, when the band would flicker. A slide grows to hold both.
     let (_, below_band) = split_top(text, BAND_HEIGHT);
     let fits = cells(lines.iter().filter(|line| line.width() > 0).count()) <= below_band.height;
-    if has_band && (fits || view.ui.is_running || view.ui.medium.slide().is_some()) {
+    if has_band
+        && (fits || view.ui.clock.is_running() || view.ui.display.medium().slide().is_some())
+    {
         store::band::draw(view, band, buffer);
         text = below_band;
         lines = if fits { fit_lines(lines, text.height) } else { fitted_text(view, text) };
@@ -223,7 +226,7 @@ fn draw_offers(view: &View<'_>, footer: Rect, buffer: &mut Buffer) {
 fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
     let usual_width = layout.place(Pane::Network).map_or(NETWORK_WIDTH, |placed| placed.area.width);
     // Completions appear where they do in the normal layout.
-    if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
+    if view.ui.prompt.get().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         return usual_width;
     }
     let width_min = if layout.has_band { TEXT_WIDTH_MIN_WITH_BAND } else { TEXT_WIDTH_MIN };
@@ -236,7 +239,7 @@ fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
 fn is_page_too_long(view: &View<'_>, area: Rect) -> bool {
     let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
     matches!(view.simulation.page(), Some(Page::Text(_) | Page::Question(_)))
-        && view.ui.medium.slide().is_none()
+        && view.ui.display.medium().slide().is_none()
         && line_count() > usize::from(area.height)
 }
 

@@ -30,9 +30,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<Slide> {
     }
     let mut frame = Buffer::empty(layout.area);
     let drawn = super::draw(view, layout, &mut frame);
-    view.ui.preferences.adapt_colors(layout.area, &mut frame);
+    view.preferences.adapt_colors(layout.area, &mut frame);
 
-    let page = view.ui.medium.slide()?;
+    let page = view.ui.display.medium().slide()?;
     let mut wrapped = lines(view, page, drawn.text_area);
     wrapped.retain(|line| line.width() > 0);
     if drawn.is_headline_cut || cells(wrapped.len()) > drawn.text_area.height {

@@ -88,7 +88,7 @@ fn lines_with_bold_sentence(
     let first =
         (bold.saturating_sub(area.height.into())..bold).find(|it| fits(*it)).unwrap_or(bold);
     // A slide grows until all of its text fits.
-    if first > 0 && view.ui.medium.slide().is_none() {
+    if first > 0 && view.ui.display.medium().slide().is_none() {
         rows.splice(..first, [SheetRow::Text(view.theme.signs.more.to_string())]);
     }
     presenter_lines(view, rows, area)
@@ -113,13 +113,15 @@ fn caption_rows(view: &View<'_>) -> Vec<SheetRow> {
     } else if let Some(latest) = view.simulation.milestones().latest_with(may_show) {
         let is_new = latest.events.iter().any(|it| it.event.tick == view.cluster.now());
         // Once time goes on, a recent deletion says more than the end of the same repair.
-        if (view.ui.is_running || !is_new)
+        if (view.ui.clock.is_running() || !is_new)
             && let Some(rows) = deletion_rows(view)
         {
             return rows;
         }
         view.caption(&latest)
-    } else if view.simulation.is_busy() || view.ui.is_running || !view.simulation.feed().is_empty()
+    } else if view.simulation.is_busy()
+        || view.ui.clock.is_running()
+        || !view.simulation.feed().is_empty()
     {
         Vec::new()
     } else {

@@ -13,9 +13,9 @@ use super::View;
 use crate::raft::ids::NodeId;
 use crate::session::given_state;
 use crate::sim::play::verbs::{Verb, verb_named};
-use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode};
 use crate::tui::toolkit::input::{Key, name};
+use crate::tui::toolkit::line_editor::{EDITS, Edit};
 use std::collections::BTreeMap;
 use strum::VariantArray;
 
@@ -173,7 +173,7 @@ impl KeyBinding {
 
     /// The description for the current platform, or `None` if the keys do nothing on it.
     pub(crate) fn description(&self, view: &View<'_>) -> Option<&'static str> {
-        if !view.ui.preferences.in_browser {
+        if !view.preferences.in_browser {
             return Some(self.sentence);
         }
         match self.in_browser {
@@ -363,7 +363,7 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         rows.retain(|row| !row.is(BindingId::Close));
     }
     let is_about_logs = view.simulation.own_logs.is_some()
-        || view.ui.log_panes.demonstrates_answer
+        || view.ui.what_if.demonstrates_answer()
         || given_state::start_play(view.simulation).is_some();
     rows.retain(|row| is_about_logs || !row.is(BindingId::Answers));
     rows.sort_by_key(|row| row.rank);

@@ -1,7 +1,7 @@
 //! Decides which key modes are active, and what keys can act on.
 
 use crate::session::Page;
-use crate::tui::state::played_server::RolePlayStage;
+use crate::tui::features::role_play::state::RolePlayStage;
 use crate::tui::state::{Mode, Pane, StatusTopic};
 use crate::tui::view_model::View;
 
@@ -17,7 +17,9 @@ impl View<'_> {
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
     /// bindings.
     pub(crate) fn has_help_search(&self) -> bool {
-        self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
+        self.top_pane() == Some(Pane::Help)
+            && self.ui.help().is_some_and(|help| !help.search().is_empty())
+            && !self.is_typing()
     }
 
     /// Returns the modes in which a key is looked up, highest priority first.
@@ -31,13 +33,14 @@ impl View<'_> {
             }
             let page = self.simulation.page();
             let has_question = self.open_choices().is_some();
-            let is_dismissed = self.ui.text.is_closed && self.top_pane() != Some(Pane::Be);
+            let is_dismissed = self.ui.lesson.is_closed() && self.top_pane() != Some(Pane::Be);
             let is_active = |mode: &Mode| match mode {
                 Mode::Unanswered => has_question,
                 Mode::Question => has_question && !is_dismissed,
                 Mode::Answered => {
                     let is_reply = matches!(page, Some(Page::Reply(_))) && !is_dismissed;
-                    !has_question && (self.playing_as.is_some() || self.ui.has_answered || is_reply)
+                    !has_question
+                        && (self.playing_as.is_some() || self.ui.lesson.has_answered() || is_reply)
                 }
                 Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,
                 Mode::Message => {
@@ -49,7 +52,7 @@ impl View<'_> {
                 _ => true,
             };
             let modes = self.row(self.top_pane().unwrap_or_default()).modes;
-            let has_match = self.ui.status_topic() == Some(StatusTopic::SearchMatch);
+            let has_match = self.ui.status.topic() == Some(StatusTopic::SearchMatch);
             let search = has_match.then_some(Mode::Search);
             search.into_iter().chain(modes.iter().copied().filter(is_active)).collect()
         })
@@ -58,9 +61,12 @@ impl View<'_> {
     /// The number of choices of the open question.
     pub fn open_choices(&self) -> Option<usize> {
         if self.top_pane() == Some(Pane::Be) {
-            let played =
-                self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
-            return played.role_play.question().map(|question| question.choices.len());
+            let played = self
+                .ui
+                .role_play
+                .played()
+                .filter(|played| played.stage() == RolePlayStage::Asked)?;
+            return played.role_play().question().map(|question| question.choices.len());
         }
         match self.simulation.page()? {
             Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
@@ -75,12 +81,12 @@ impl View<'_> {
             || self.is_typing()
             || self.ui.has_view_to_leave()
             || self.is_in_message_list()
-            || self.ui.played.is_some()
+            || self.ui.role_play.played().is_some()
     }
 
     /// Whether keys go to the Network pane's list. A role play has no such list.
     pub(crate) fn is_in_message_list(&self) -> bool {
-        self.ui.focused_pane() == Pane::Network
+        self.ui.selection.focused_pane() == Pane::Network
             && !self.ui.is_on_text()
             && self.playing_as.is_none()
     }

@@ -48,7 +48,7 @@ pub(crate) fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buff
     }
 
     if sheet.has_bar {
-        let style = if view.ui.is_text_focused { theme.loud() } else { theme.label() };
+        let style = if view.ui.selection.is_text_focused() { theme.loud() } else { theme.label() };
         for y in 0..inner.height.min(cells(lines.len()) + padding) {
             Pen::on(buffer, inner, y, theme).skip(1).symbol(theme.signs.selected, style);
         }
@@ -138,7 +138,7 @@ fn draw_heading(
         ..Heading::default()
     };
     let is_focused = match view.ui.top_pane() {
-        Some(Pane::Text) => view.ui.is_text_focused,
+        Some(Pane::Text) => view.ui.selection.is_text_focused(),
         Some(_) => true,
         None => false,
     };

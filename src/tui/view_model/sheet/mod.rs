@@ -299,7 +299,7 @@ impl Sheet {
         if let Some(pane) = view.ui.top_pane() {
             return view.ui.visible_scroll(pane, extent);
         }
-        let mut scroll = view.ui.default_sheet_scroll;
+        let mut scroll = view.ui.cursors.default_sheet();
         scroll.fit(extent);
         scroll
     }
@@ -340,7 +340,7 @@ pub(crate) fn choice_rows<'a>(
     view: &View<'_>,
     texts: impl Iterator<Item = &'a str>,
 ) -> Vec<SheetRow> {
-    let selected = view.ui.choice_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
+    let selected = view.ui.lesson.selected_answer().map(|answer| ANSWER_LETTERS[answer]);
     let row = |(letter, text)| SheetRow::Choice {
         letter,
         text: words::escaped(text),

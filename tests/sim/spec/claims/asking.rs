@@ -6,6 +6,7 @@ use super::coverage::Coverage;
 use super::judge::Judge;
 use super::texts;
 use super::truth::Truth;
+use crate::support::window::blank_app;
 use granary::cluster::ClusterView;
 use granary::cluster::event::RequestId;
 use granary::explain::claim::Claim;
@@ -17,7 +18,7 @@ use granary::tui::cluster_panes::details::{self, server};
 use granary::tui::cluster_panes::{members, store};
 use granary::tui::screen::bars::header;
 use granary::tui::screen::draw::draw;
-use granary::tui::state::{Pane, Ui};
+use granary::tui::state::Pane;
 use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -59,9 +60,9 @@ pub fn check_all_claims(
         judge(&lines.join("\n"), &own.join("\n"))?;
     }
     for node in run.view().nodes() {
-        let mut ui = Ui::default();
-        ui.selected = node.id();
-        let mut view = View::of(simulation, &ui);
+        let mut app = blank_app();
+        app.ui.selection.move_to(node.id());
+        let mut view = app.view_of(simulation);
         view.facts = simulation.facts().observed_by(&observer);
         let sheets = format!("{:?}", (server::sheet(&view), details::entry(&view)));
         judge(&sheets, &sheets)?;

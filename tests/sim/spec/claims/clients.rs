@@ -6,6 +6,7 @@ use super::coverage::{Coverage, Judgement, Ruling};
 use super::now::actions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
+use crate::support::window::blank_app;
 use crate::support::window::frame_text::{blank, text};
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
@@ -16,8 +17,6 @@ use granary::play::Run;
 use granary::session::{RequestRecord, Simulation};
 use granary::transport::{AppendOutcome, Envelope, InFlight, Message};
 use granary::tui::screen::draw::draw;
-use granary::tui::state::Ui;
-use granary::tui::view_model::View;
 
 pub const STUCK: &str = "stuck write";
 pub const WAITS: &str = "waiting write";
@@ -66,8 +65,8 @@ pub fn check(
 }
 
 fn client_line(simulation: &Simulation) -> String {
-    let ui = Ui::default();
-    let view = View::of(simulation, &ui);
+    let app = blank_app();
+    let view = app.view_of(simulation);
     let layout = view.arrange((120, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);

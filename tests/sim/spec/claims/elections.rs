@@ -6,6 +6,7 @@
 use super::super::state::{Role, Verdict};
 use super::coverage::Coverage;
 use super::truth::{Truth, image};
+use crate::support::window::blank_app;
 use granary::cluster::action::{
     Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
     NodeSelector, Pick,
@@ -17,8 +18,7 @@ use granary::play::Run;
 use granary::session::Simulation;
 use granary::transport::{Message, MessageKind};
 use granary::tui::screen::draw::draw;
-use granary::tui::state::{Pane, SERVERS_MAX, Ui};
-use granary::tui::view_model::View;
+use granary::tui::state::{Pane, SERVERS_MAX};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -70,9 +70,9 @@ struct Frame {
 
 impl Frame {
     fn of(simulation: &Simulation) -> Self {
-        let mut ui = Ui::default();
-        ui.restore_focus("s1 newest more states logs", 0);
-        let view = View::of(simulation, &ui);
+        let mut app = blank_app();
+        app.restore_focus("s1 newest more states logs");
+        let view = app.view_of(simulation);
         let layout = view.arrange(SIZE);
         let mut buffer = Buffer::empty(layout.area);
         draw(&view, &layout, &mut buffer);

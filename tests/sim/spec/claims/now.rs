@@ -4,11 +4,11 @@
 
 use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
-use super::deletions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
-use super::waiting;
+use super::{deletions, waiting};
 use crate::support::loops::LoopGuard;
+use crate::support::window::blank_app;
 use crate::support::window::frame_text::{blank, now_lines};
 use granary::cluster::action::MessageFilter;
 use granary::cluster::{
@@ -23,8 +23,6 @@ use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
 use granary::tui::screen::draw::draw;
-use granary::tui::state::Ui;
-use granary::tui::view_model::View;
 
 pub const NOW: &str = "sentence of Now";
 /// Only a run that begins with a candidate has this sentence.
@@ -795,8 +793,8 @@ pub fn check(
     truth: &Truth,
     coverage: &mut Coverage,
 ) -> Verdict {
-    let ui = Ui::default();
-    let view = View::of(simulation, &ui);
+    let app = blank_app();
+    let view = app.view_of(simulation);
     let layout = view.arrange((80, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);

@@ -1,6 +1,7 @@
 //! Panes drawn as rows of characters, and the numbers that can be read from them.
 
-use granary::tui::state::Ui;
+use crate::support::window::blank_app;
+use granary::tui::state::App;
 use granary::tui::toolkit::theme::{Palette, Theme};
 use granary::tui::view_model::{PaneRow, View};
 use ratatui::buffer::Buffer;
@@ -9,11 +10,11 @@ use std::ops::RangeInclusive;
 
 pub const WIDTH: u16 = 200;
 
-/// The state of a window without colours, in which every cell and mark of a log is text.
-pub fn plain_ui() -> Ui {
-    let mut ui = Ui::default();
-    ui.preferences.theme = Theme::new(Palette::Never, false);
-    ui
+/// A window without colours, in which every cell and mark of a log is text.
+pub fn plain_app() -> App {
+    let mut app = blank_app();
+    app.preferences.theme = Theme::new(Palette::Never, false);
+    app
 }
 
 pub fn drawn(pane: &PaneRow, view: &View<'_>, height: u16) -> Vec<Vec<char>> {

@@ -3,7 +3,7 @@
 
 use super::super::state::{Server, Verdict};
 use super::coverage::Coverage;
-use super::pane_text::{WIDTH, drawn, fold_over, index_over, numbers, plain_ui};
+use super::pane_text::{WIDTH, drawn, fold_over, index_over, numbers, plain_app};
 use super::predictions;
 use super::truth::{Truth, image};
 use crate::support::card_reader::cards_in;
@@ -13,7 +13,6 @@ use granary::log::LogPosition;
 use granary::play::Run;
 use granary::session::Simulation;
 use granary::tui::cluster_panes::{logs, network};
-use granary::tui::view_model::View;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Position, Rect};
 use std::collections::BTreeMap;
@@ -41,8 +40,8 @@ pub fn check(
     truth: &Truth,
     coverage: &mut Coverage,
 ) -> Verdict {
-    let ui = plain_ui();
-    let view = View::of(simulation, &ui);
+    let app = plain_app();
+    let view = app.view_of(simulation);
     let servers = u16::try_from(run.view().node_count()).expect("a small cluster");
     let table = drawn(&logs::PANE, &view, 2 * servers + 1);
     let heading = (logs::PANE.title)(&view, WIDTH).says.to_string();

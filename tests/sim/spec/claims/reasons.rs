@@ -15,7 +15,6 @@ use granary::node::Event;
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Envelope, Message, MessageKind};
-use granary::tui::view_model::View;
 use granary::tui::view_model::step_words::words_of;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
@@ -156,7 +155,7 @@ fn rpc_text(window: &mut TestWindow) -> String {
 
 /// The row of Why for an event, unless that row also stands for other deliveries.
 fn why_text(window: &TestWindow, event: &ClusterEvent) -> Option<String> {
-    let view = View::of(&window.app.simulation, &window.app.ui);
+    let view = window.app.view();
     let words = words_of(&view, event.id)?;
     let (subject, predicate) = words.what.split_once(' ')?;
     let is_one_server = subject == event.node?.to_string()

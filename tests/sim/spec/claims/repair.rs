@@ -3,7 +3,7 @@
 
 use super::super::state::{Body, Role, Server, Verdict};
 use super::coverage::Coverage;
-use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_ui};
+use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_app};
 use super::truth::{Truth, image};
 use crate::support::effort::short_or_long;
 use crate::support::loops::LoopGuard;
@@ -17,7 +17,6 @@ use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Message, MessageNumber};
 use granary::tui::cluster_panes::{logs, why};
-use granary::tui::view_model::View;
 
 /// The kinds that any run shows. Those of [`IN_A_REPAIR`] last only a tick or two.
 pub const KINDS: &[&str] = &[ENTRY_MARKS];
@@ -53,8 +52,8 @@ pub fn check(
     truth: &Truth,
     coverage: &mut Coverage,
 ) -> Verdict {
-    let ui = plain_ui();
-    let view = View::of(simulation, &ui);
+    let app = plain_app();
+    let view = app.view_of(simulation);
     if view.is_start() {
         return Ok(());
     }

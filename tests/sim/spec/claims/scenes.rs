@@ -232,16 +232,16 @@ impl<'a> Screen<'a> {
 
 /// Judges this moment in the ordinary window, and in the projector's repair scene.
 fn judge(window: &mut TestWindow, coverage: &mut Coverage) -> Verdict {
-    window.app.ui.status = None;
+    window.app.ui.status.clear();
     for presents in [false, true] {
-        window.app.ui.presents = presents;
+        window.app.ui.display.set_presenting(presents);
         let frame = window.frame();
         let shown = text(&frame);
         let screen = Screen {
             cluster: window.view(),
             frame: &frame,
             lines: shown.lines().collect(),
-            is_running: window.app.ui.is_running,
+            is_running: window.app.ui.clock.is_running(),
         };
         let verdict = if presents {
             screen.judge_repair_scene(coverage)
@@ -300,7 +300,7 @@ fn judge_run(seed: u64, coverage: &mut Coverage) -> Verdict {
             let action = ACTIONS[usize::try_from(rng.range(0..=5)).expect("it is small")];
             window.line(&action.replace('A', &format!("s{server}")));
         }
-        assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
+        assert!(!window.app.ui.prompt.is_open(), "{}", window.shown());
         match rng.range(0..=19) {
             0 | 1 => window.keys(&format!("{server} space")).pass_ticks(1),
             2 => _ = window.keys(&format!("{server} d d")),
@@ -310,7 +310,7 @@ fn judge_run(seed: u64, coverage: &mut Coverage) -> Verdict {
         let size = [rng.range(60..=130), rng.range(24..=44)];
         window.size = size.map(|cells| u16::try_from(cells).expect("it is small")).into();
         judge(&mut window, coverage)?;
-        if window.app.ui.is_running {
+        if window.app.ui.clock.is_running() {
             window.keys("space");
         }
     }

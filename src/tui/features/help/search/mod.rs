@@ -19,13 +19,13 @@ mod sections;
 mod words;
 
 use super::key_list::{HelpLine, HelpRow, legend_rows};
+use super::state::HelpPage;
 use crate::raft::text::visible;
 use crate::session::course::figures;
 use crate::session::course::shipped::lesson_number;
 use crate::session::{ShippedPlay, shipped_play};
 use crate::sim::play::verbs::Verb;
 use crate::tui::features::menu::draw::MenuAction;
-use crate::tui::state::HelpPage;
 use crate::tui::state::layout::SizeClass;
 use crate::tui::toolkit::input::script;
 use crate::tui::toolkit::wrap::{wrap, wrap_beside};
@@ -84,7 +84,7 @@ pub(crate) fn prepare() {
 
 /// The lines for a search, or keys if the search is empty. `beneath` is the view without the help.
 pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
-    match beneath.ui.help.page() {
+    match super::page(beneath.ui) {
         HelpPage::AllKeys => return controls::all_keys(beneath),
         HelpPage::Choice(position) => return choice_page(search, position, beneath).0,
         HelpPage::Main if search.trim().is_empty() => return controls::essential_keys(beneath),
@@ -107,7 +107,8 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
 
 /// The legend, beginning with the signs that are on the screen.
 fn legend_lines(beneath: &View<'_>) -> Vec<HelpItem> {
-    let is_on_screen = |item: &HelpItem| matches!(&item.line, HelpLine::Key { keys, .. } if beneath.ui.help.was_on_screen(keys));
+    let signs = beneath.ui.help().map_or(&[][..], |help| &help.signs_on_screen);
+    let is_on_screen = |item: &HelpItem| matches!(&item.line, HelpLine::Key { keys, .. } if signs.iter().any(|sign| sign == keys));
     let (shown, others) = legend_rows("").into_iter().map(HelpItem::from).partition(is_on_screen);
     let mut lines = titled("Signs on the screen right now", shown);
     lines.extend(titled("Other signs", others));
@@ -120,7 +121,7 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
         return controls::figure_lines(number);
     }
     let keys = controls::keys_for_action(&search, beneath);
-    let Results { certain, choices } = ranking::find(&search, beneath.ui.preferences.in_browser);
+    let Results { certain, choices } = ranking::find(&search, beneath.preferences.in_browser);
     let mut controls = controls::matching(&words::keywords(&search), &keys, beneath);
     if is_question(&search) && !choices.is_empty() && controls.len() > QUESTION_CONTROLS_MAX {
         controls = controls::matching(&[&search], &keys, beneath);
@@ -149,8 +150,8 @@ fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem
         title = format!("{title}. No answer mentions \"{}\".", visible(word));
     }
     let mut others = choice_lines(choices);
-    let in_browser = view.ui.preferences.in_browser;
-    let is_window_tiny = view.ui.last_frame.size_class() == SizeClass::Tiny;
+    let in_browser = view.preferences.in_browser;
+    let is_window_tiny = view.frame.size_class() == SizeClass::Tiny;
     let text = match best {
         Topic::Answer { answer, .. } if !is_window_tiny => answer.text(in_browser).to_owned(),
         _ => excerpt(best, in_browser),
@@ -198,7 +199,7 @@ pub(crate) fn choice_page(
     position: usize,
     view: &View<'_>,
 ) -> (Vec<HelpItem>, usize) {
-    let found = ranking::find(&normalized(search), view.ui.preferences.in_browser).choices;
+    let found = ranking::find(&normalized(search), view.preferences.in_browser).choices;
     let choices = if found.is_empty() { ranking::basics() } else { found };
     let topic = choices.get(position).copied();
     let offset = if let Some(Topic::Section { passage, .. }) = topic { passage } else { 0 };
@@ -212,7 +213,7 @@ fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
     for &topic in topics {
         match topic {
             Topic::Answer { answer, .. } => {
-                let text = answer.text(view.ui.preferences.in_browser);
+                let text = answer.text(view.preferences.in_browser);
                 answers.push(HelpItem::answer(&topic.title(), text.to_owned(), answer.play));
             }
             Topic::Section { section, .. } => {

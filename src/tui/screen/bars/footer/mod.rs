@@ -52,20 +52,20 @@ fn gap_before(index: usize) -> u16 {
 /// The part of the footer that shows keys. A message may have the rest.
 fn key_area(view: &View<'_>, footer: Rect) -> Rect {
     let is_busy = progress(view).is_some();
-    let width = if is_busy { 0 } else { status_line::width_for_keys(view.ui, footer.width) };
+    let width = if is_busy { 0 } else { status_line::width_for_keys(view, footer.width) };
     Rect { width, ..footer }
 }
 
 /// The keys that a click in the footer presses.
 pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Vec<Key> {
-    if let Some(prompt) = &view.ui.prompt {
+    if let Some(prompt) = view.ui.prompt.get() {
         return Vec::from_iter(prompt::draw::hit(view, prompt, layout, position));
     }
     let area = key_area(view, layout.footer);
     if !area.contains(position) {
         return Vec::new();
     }
-    if let Some(receiver) = view.ui.receiver {
+    if let Some(receiver) = view.ui.delivery.receiver() {
         return Vec::from_iter(delivery::draw::question_key(view, receiver, area, position));
     }
     if let Some(text) = advice::text(view, area.width) {
@@ -109,7 +109,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
     let mut pen = Pen::on(buffer, area, 0, theme);
-    if let Some(receiver) = view.ui.receiver {
+    if let Some(receiver) = view.ui.delivery.receiver() {
         delivery::draw::draw_question(view, receiver, &mut pen);
         return;
     }
@@ -135,13 +135,13 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 pub(crate) fn has_message(view: &View<'_>, width: u16) -> bool {
     view.is_typing()
         || status(view).is_some()
-        || view.ui.receiver.is_some()
+        || view.ui.delivery.receiver().is_some()
         || advice::text(view, width).is_some()
 }
 
 /// The status line, or else the progress of a long operation.
 fn status(view: &View<'_>) -> Option<StatusLine> {
-    view.ui.status.clone().or_else(|| progress(view))
+    view.ui.status.line().cloned().or_else(|| progress(view))
 }
 
 fn progress(view: &View<'_>) -> Option<StatusLine> {
@@ -153,7 +153,7 @@ fn progress(view: &View<'_>) -> Option<StatusLine> {
 }
 
 fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
-    if view.ui.log_panes.is_editing() {
+    if view.ui.what_if.is_editing() {
         return editor_hints(view, width);
     }
     if view.shows_presenter(layout) {
@@ -166,7 +166,7 @@ fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
         && view.playing_as.is_none()
         && view.simulation.attempt().is_none()
         && view.open_choices().is_none()
-        && !view.ui.has_answered;
+        && !view.ui.lesson.has_answered();
     let mut hints = if is_exploring && !is_repeating {
         fixed_hints(view, width)
     } else {
@@ -177,7 +177,7 @@ fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
     let waits_for_user =
         view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
     if let Some(first) = hints.first_mut() {
-        first.is_next = waits_for_user && !(is_exploring && view.ui.is_running);
+        first.is_next = waits_for_user && !(is_exploring && view.ui.clock.is_running());
     }
     hints
 }
@@ -255,7 +255,7 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
     hints.sort_by_key(|hint| hint.binding.is(BindingId::Help));
     let mut required = urgency::urgent_stepping_keys(view);
     // Beside the message about an answer, these must not displace the key that goes on.
-    required.retain(|_| !view.ui.has_answered);
+    required.retain(|_| !view.ui.lesson.has_answered());
     required.push(BindingId::Help);
     let is_optional = |hint: &KeyHint| !required.iter().any(|id| hint.binding.is(*id));
     let mut width: u16 = hints.iter().map(padded_width).sum();

@@ -143,7 +143,7 @@ fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent, width: u16) -> 
 /// The events of a row whose reason is in the Now pane's report on the last RPC. A row that stands for several servers
 /// keeps its reason, and so does every row once the user has moved the cursor.
 fn explained_in_now_pane(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent]) -> Vec<EventId> {
-    let Some(report) = view.stepped_rpc().filter(|_| view.ui.follows_newest) else {
+    let Some(report) = view.stepped_rpc().filter(|_| view.ui.causes.follows_newest()) else {
         return Vec::new();
     };
     let is_explained = |event: &&&ClusterEvent| {
@@ -210,7 +210,7 @@ pub fn words_of<'a>(view: &'a View<'a>, event: EventId) -> Option<StepWords<'a>>
 /// A row's events: those of its step, or the current event of a cause walk.
 pub(crate) fn events_of<'a>(view: &View<'a>, row: &FeedRow) -> Vec<&'a ClusterEvent> {
     let Some(first_position) = row.place else {
-        return view.ui.walk.iter().map(|walk| &walk.event).collect();
+        return view.ui.causes.walk_event().into_iter().collect();
     };
     let feed = view.simulation.feed();
     let positions = first_position..first_position + row.events;

@@ -31,7 +31,7 @@ pub(super) fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> Strin
 
 /// Whether a row stands for a series of rejections. Its count is then part of the clause: `rejects 2 appends`.
 pub(super) fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
-    row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
+    row.count > 1 && is_rejection(first) && *view.ui.causes.filter() == FeedFilter::Off
 }
 
 /// Whether a row stands for several delays of one message.

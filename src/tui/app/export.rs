@@ -1,0 +1,65 @@
+//! Draws the files that show a run: pictures, recordings and slides.
+
+use super::recording::{cast, frames_so_far, picture};
+use super::slides;
+use crate::tui::cluster_panes::logs::slide::slide;
+use crate::tui::parsers::file_name::{
+    LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, RECORDING_EXTENSION,
+};
+use crate::tui::state::App;
+use crate::tui::toolkit::svg::{DefaultColors, svg};
+use crate::tui::toolkit::theme::{Palette, Theme};
+
+impl App {
+    /// Draws the logs of this moment as an SVG picture for a slide.
+    pub(crate) fn into_slide(mut self, palette: Palette) -> String {
+        self.preferences.theme.palette = palette;
+        slide(&self.view()).to_svg(DefaultColors::of(palette))
+    }
+
+    /// A copy of the window to draw a file from.
+    fn copy_for_export(&self) -> Self {
+        let mut app = self.clone();
+        app.ui.prompt.close();
+        app.ui.status.clear();
+        // Ignore this terminal's limits, because the file will be viewed elsewhere.
+        let is_ascii = false;
+        app.preferences.theme = Theme::new(self.preferences.theme.palette, is_ascii);
+        app.preferences.set_background_color(None);
+        app
+    }
+
+    /// Renders this moment as a picture, or the run as a recording, if the name has that extension.
+    pub(crate) fn render_for_extension(&self, name: &str) -> Option<String> {
+        let size = self.frame.size();
+        let palette = self.preferences.theme.palette;
+        let mut app = self.copy_for_export();
+        if name.ends_with(LOGS_PICTURE_EXTENSION) {
+            Some(app.into_slide(Palette::Light))
+        } else if name.ends_with(RECORDING_EXTENSION) {
+            Some(cast(&frames_so_far(&app, size), DefaultColors::of(palette)))
+        } else if name.ends_with(PICTURE_EXTENSION) {
+            Some(svg(&[picture(&mut app, size)], DefaultColors::of(palette)))
+        } else {
+            None
+        }
+    }
+
+    /// Renders the open play or the whole branch as slides. The error is a sentence for the user.
+    pub(crate) fn render_slides(&self) -> Result<String, String> {
+        let ends_here = false;
+        let mut app = self.copy_for_export();
+        let narrator = self.simulation.narrator();
+        let is_in_story =
+            narrator.has_texts() && !narrator.is_saved_run() && !narrator.has_diverged();
+        // The slides of a story have all its pages anyway.
+        if !is_in_story
+            && self.simulation.attempt().is_none()
+            && let Some(at_end) =
+                self.simulation.copy_at_end_of_branch().map_err(|error| error.to_string())?
+        {
+            app.simulation = at_end;
+        }
+        slides::html(&app, slides::DEFAULT_SIZE, ends_here)
+    }
+}

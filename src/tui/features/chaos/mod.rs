@@ -1,0 +1,59 @@
+//! Starts and stops [`Chaos`], and lets it act before each tick.
+
+use crate::session::chaos::Chaos;
+use crate::sim::history::Moment;
+use crate::tui::features::menu::draw::chaos_obstacle;
+
+use crate::tui::state::tick_clock::is_readable;
+use crate::tui::state::{App, Pane};
+
+/// Starts the clock, with random faults and requests. The error says why that is not possible now.
+pub fn start(app: &mut App) -> Result<(), String> {
+    check_available(app)?;
+    app.simulation.chaos = Some(Chaos::new(app.simulation.view()));
+    app.ui.clock.start();
+    app.ui.status.say("chaos is on: space pauses, and :chaos turns it off");
+    Ok(())
+}
+
+pub(crate) fn stop(app: &mut App) {
+    app.simulation.chaos = None;
+    app.ui.status.say("chaos is off");
+}
+
+/// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
+pub(crate) fn run_before_tick(app: &mut App) {
+    if app.simulation.chaos.is_none() || !app.simulation.is_chaos_turn() {
+        return;
+    }
+    if let Some(reason) = chaos_obstacle(&app.view()) {
+        app.simulation.chaos = None;
+        app.ui.status.say(format!("chaos is off: it is not available {reason}"));
+    }
+    app.simulation.let_chaos_act();
+}
+
+/// Says what chaos has done since the given moment, if anything.
+pub(crate) fn report_since(app: &mut App, since: Moment) {
+    let Some(Chaos { report: Some((report, moment)), .. }) = &app.simulation.chaos else {
+        return;
+    };
+    let is_new = moment.steps > since.steps && app.simulation.history().has_passed(*moment);
+    // While the clock runs, the Now pane shows the report. Repeating it in the status line would hide the key
+    // hints.
+    let shows_now_pane =
+        app.frame.layout().place(Pane::Now).is_some() && !app.ui.display.presents();
+    let needs_status =
+        !app.ui.clock.is_running() || (!shows_now_pane && is_readable(app.preferences.speed()));
+    if is_new && needs_status && !app.ui.status.has_warning() {
+        app.ui.status.say(format!("chaos {report}"));
+    }
+}
+
+pub(crate) fn check_available(app: &App) -> Result<(), String> {
+    let before_task = app.simulation.narrator().goal_ahead().map(|_| "just before a task");
+    if let Some(reason) = chaos_obstacle(&app.view()).or(before_task) {
+        return Err(format!("chaos is not available {reason}"));
+    }
+    Ok(())
+}

@@ -1,0 +1,44 @@
+//! Turns the presenter view on and off. [`scenes`] chooses its picture.
+
+pub(crate) mod keys;
+pub(crate) mod scenes;
+pub(crate) mod state;
+
+use crate::tui::state::App;
+use crate::tui::view_model::{KeyRefusal, KeyResult};
+
+pub(crate) fn toggle(app: &mut App) -> KeyResult {
+    app.ui.display.zoom_out();
+    if !app.view().presenter_fits(app.frame.layout()) {
+        app.ui.display.set_presenting(false);
+        return Err(KeyRefusal::TooSmallToPresent);
+    }
+    app.ui.display.set_presenting(!app.ui.display.presents());
+    if app.ui.display.presents() && !app.preferences.has_presented {
+        app.preferences.has_presented = true;
+        say_how_to_enlarge(app);
+    }
+    Ok(())
+}
+
+/// Turns the presenter view on if the open play is a lecture.
+pub fn present_lecture(app: &mut App) {
+    if app.simulation.narrator().chapter().is_some() {
+        app.ui.display.set_presenting(true);
+        app.preferences.has_presented = true;
+        say_how_to_enlarge(app);
+    }
+}
+
+/// Tells the lecturer to enlarge the font. When the message fills the window, the back row can read it.
+fn say_how_to_enlarge(app: &mut App) {
+    let font = if app.preferences.in_browser { "text" } else { "terminal's font" };
+    app.ui.status.say(format!("Enlarge the {font} until this line fills the window. V: all keys."));
+}
+
+/// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect.
+pub(crate) fn start_clock_in_lecture(app: &mut App) {
+    if app.frame.log_space().is_lecture {
+        app.ui.clock.start();
+    }
+}

@@ -1,0 +1,82 @@
+//! What keys act on: the selected server, and the pane that has the focus.
+
+use super::Pane;
+use crate::raft::ids::NodeId;
+
+#[derive(Clone, Copy, Debug)]
+pub struct Selection {
+    server: NodeId,
+    follows_leader: bool,
+    focus: Pane,
+    is_on_entry: bool,
+    is_text_focused: bool,
+}
+
+impl Default for Selection {
+    fn default() -> Self {
+        Self {
+            server: NodeId(1),
+            follows_leader: true,
+            focus: Pane::default(),
+            is_on_entry: false,
+            is_text_focused: true,
+        }
+    }
+}
+
+impl Selection {
+    /// The selected server. It may not exist at this moment: [`View::selected`](crate::tui::view_model::View::selected)
+    /// always does.
+    pub fn server(&self) -> NodeId {
+        self.server
+    }
+
+    /// Selects a server, and stops following the leader. Returns whether the server exists.
+    pub fn select(&mut self, node: NodeId, node_count: usize) -> bool {
+        let exists = node.0 > 0 && node.slot() < node_count;
+        if exists {
+            self.server = node;
+            self.follows_leader = false;
+        }
+        exists
+    }
+
+    /// Selects a server without the user having chosen it, so a selection that follows the leader goes on doing so.
+    pub fn move_to(&mut self, node: NodeId) {
+        self.server = node;
+    }
+
+    pub fn follows_leader(&self) -> bool {
+        self.follows_leader
+    }
+
+    pub fn set_follows_leader(&mut self, follows_leader: bool) {
+        self.follows_leader = follows_leader;
+    }
+
+    pub fn focused_pane(&self) -> Pane {
+        self.focus
+    }
+
+    pub fn focus_pane(&mut self, pane: Pane) {
+        self.focus = pane;
+    }
+
+    /// Whether the cursor of the logs is on an entry, and not on the whole server.
+    pub fn is_on_entry(&self) -> bool {
+        self.is_on_entry
+    }
+
+    pub fn set_on_entry(&mut self, is_on_entry: bool) {
+        self.is_on_entry = is_on_entry;
+    }
+
+    /// Whether the play's text has the focus, if there is one. The focused pane gets it back afterwards.
+    pub(crate) fn is_text_focused(&self) -> bool {
+        self.is_text_focused
+    }
+
+    pub(crate) fn set_text_focused(&mut self, is_text_focused: bool) {
+        self.is_text_focused = is_text_focused;
+    }
+}
