@@ -18,6 +18,8 @@ const TERM_WIDTH: usize = 3;
 const PADDING_WIDTH: usize = 2;
 /// The width of three ellipses: before, between and after the entries.
 const ELLIPSES_WIDTH: usize = 5;
+/// The width of the columns for the vote, commitIndex, nextIndex and matchIndex, and of the `ok` that they need after a log.
+const VARIABLES_WIDTH: u16 = 25 + 4;
 
 /// A split cluster. The first server leads the minority, and the last one is in the majority.
 struct Conflict {
@@ -299,26 +301,25 @@ fn nothing_moves_during_a_repair() {
     assert!(still_count * 3 >= seeds().count(), "only {still_count} runs had to stay still");
 }
 
+/// The variables of Figure 2 take some of the logs' width, so a window that gains them must be wider by that much.
 #[test]
 fn a_larger_window_shows_at_least_as_much() {
     for seed in seeds().step_by(6) {
         let mut conflict = Conflict::random(seed, 0);
         let mut earlier = BTreeMap::<_, Vec<bool>>::new();
-        for width in [80, 85, 91, 99, 100, 110, 119, 120, 140, 160, 179, 180, 190, 200] {
+        for width in [80, 85, 91, 99, 100, 110, 119, 120, 128, 140, 148, 160, 179, 180, 190, 200] {
             for height in [24, 30, 36, 45, 50] {
                 conflict.window.size = (width, height);
                 let expanded = conflict.expanded();
-                // From 120 columns on, the variables of Figure 2 take some of the logs' width.
-                let is_smaller = |(other_width, other_height): (u16, u16)| {
-                    other_height <= height
-                        && (other_width <= 95 || other_width >= 120 || width < 120)
-                };
-                for (size, smaller) in earlier.iter().filter(|(size, _)| is_smaller(**size)) {
+                let has_variables = conflict.window.row("role").contains("vote commit  next match");
+                let usable = (width - if has_variables { VARIABLES_WIDTH } else { 0 }, height);
+                let is_smaller = |other: (u16, u16)| other.0 <= usable.0 && other.1 <= height;
+                for ((size, _), smaller) in earlier.iter().filter(|((_, it), _)| is_smaller(*it)) {
                     let has_all =
                         smaller.iter().zip(&expanded).all(|(small, large)| small <= large);
                     assert!(has_all, "less than at {size:?}:\n{}", conflict.window.shown());
                 }
-                earlier.insert((width, height), expanded);
+                earlier.insert(((width, height), usable), expanded);
             }
         }
     }
