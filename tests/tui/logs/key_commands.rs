@@ -56,9 +56,36 @@ fn the_newest_write_is_readable_at_every_length() {
             for screen in screens(&mut window) {
                 let log = log_of(&screen, 1);
                 assert!(log.contains(&write), "{write}:\n{screen}");
+                // The logs fold from the left, so a no-op may take the room of an older write, but not of a newer one.
+                let hidden_no_ops = number / 5 + 1 - log.matches("no-op").count();
+                let mut newer_writes = 5 * hidden_no_ops + 1..=number;
+                let has_newer = newer_writes.all(|it| log.contains(&command('k', it, width)));
+                assert!(has_newer, "a no-op displaces a newer write:\n{screen}");
             }
         }
     }
+}
+
+#[test]
+fn in_a_play_with_pages_a_no_op_gets_its_width_last() {
+    let mut compact_count = 0;
+    for (count, width) in (1..=5).flat_map(|count| [4, 6, 9, 12].map(|width| (count, width))) {
+        let writes: Vec<_> = (1..=count).map(|number| command('k', number, width)).collect();
+        // Each write follows the no-op of its own term.
+        let term = |(server, write)| format!("elect s{server}; settle; submit {write}; settle\n");
+        let terms: String = [1, 2].into_iter().cycle().zip(&writes).map(term).collect();
+        let play = format!("cluster 3\nset election off\n{terms}note \"Done.\"");
+        let mut window = TestWindow::playing(&play);
+        for size in SIZES {
+            window.size = size;
+            let screen = window.press_until("n", |it| it.shown().contains("Done.")).shown();
+            let log = log_of(&screen, 1);
+            let has_all = writes.iter().all(|write| log.contains(write));
+            assert!(has_all || !log.contains("no-op"), "a no-op comes last:\n{screen}");
+            compact_count += usize::from(!has_all);
+        }
+    }
+    assert!(compact_count > 5, "only {compact_count} logs were short of room");
 }
 
 #[test]
