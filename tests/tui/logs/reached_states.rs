@@ -300,32 +300,59 @@ fn called_stale(text: &str) -> Vec<NodeId> {
     (1..=9).map(NodeId).filter(is_named).collect()
 }
 
+fn stale_leaders(window: &TestWindow, facts: &Facts<'_>) -> Vec<NodeId> {
+    window.view().nodes().filter(|node| facts.is_stale_leader(*node)).map(NodeView::id).collect()
+}
+
 #[test]
-fn every_text_calls_the_same_leaders_stale() {
+fn every_text_about_a_run_calls_the_same_leaders_stale() {
     let mut count = 0;
     for seed in 0..short_or_long(150, 500) {
-        let (mut window, fault) = random_moment(seed);
-        let facts = window.app.simulation.facts();
-        let stale = window.view().nodes().filter(|node| facts.is_stale_leader(*node));
-        let stale: Vec<_> = stale.map(NodeView::id).collect();
-        // A typed state does not say which terms have had a leader that is gone.
-        let state = Facts::of(window.view(), Committed::default());
-        let stale_in_state = window.view().nodes().filter(|node| state.is_stale_leader(*node));
-        let stale_in_state: Vec<_> = stale_in_state.map(NodeView::id).collect();
+        let (mut window, _) = random_moment(seed);
+        let stale = stale_leaders(&window, &window.app.simulation.facts());
         let panes = window.shown();
         let Some(editor) = open_editor(&mut window) else { continue };
         for shown in [&panes, &editor, &window.keys("Esc X").shown()] {
             assert!(called_stale(shown).iter().all(|it| stale.contains(it)), "{seed}:\n{shown}");
         }
-        // The notation has no words for the other faults.
-        if fault.actions.is_empty() {
-            let text = typed_state(&editor);
-            let answers: Vec<_> = explain(&text).into_iter().map(|row| row.text).collect();
-            assert_eq!(called_stale(&answers.join(" ")), stale_in_state, "{text}: {answers:#?}");
+        // The role of a paused server says only that it is paused.
+        let running = window.view().nodes().filter(|node| !node.is_paused()).map(NodeView::id);
+        for id in running.filter(|id| stale.contains(id)) {
+            for shown in [&panes, &editor] {
+                assert!(called_stale(shown).contains(&id), "{seed}: {id}\n{shown}");
+            }
         }
         count += stale.len();
     }
     assert!(count > 5, "{count}");
+}
+
+/// Only the run knows that a higher term has had a leader, once that leader is gone.
+#[test]
+fn a_typed_state_has_the_stale_leaders_of_its_run_unless_their_successor_is_gone() {
+    // The notation has words only for the states of runs without other faults.
+    let moments = (0..short_or_long(150, 500)).map(random_moment);
+    let ordinary = moments.filter(|(_, fault)| fault.actions.is_empty()).map(|(window, _)| window);
+    let replaced = "elect s1; settle; isolate s1; elect s2; settle";
+    let examples =
+        [replaced, &format!("{replaced}; crash s2")].map(|it| after(5, it).sized(200, 42));
+    let (mut named_count, mut unnamed_count) = (0, 0);
+    for mut window in ordinary.chain(examples) {
+        let in_run = stale_leaders(&window, &window.app.simulation.facts());
+        let in_state = stale_leaders(&window, &Facts::of(window.view(), Committed::default()));
+        let newest_leader = window.view().leader();
+        let Some(editor) = open_editor(&mut window) else { continue };
+        let text = typed_state(&editor);
+        let answers: Vec<_> = explain(&text).into_iter().map(|row| row.text).collect();
+        let named = called_stale(&answers.join(" "));
+        assert_eq!(named, in_state, "{text}: {answers:#?}");
+        let mut expected = in_run.clone();
+        expected.retain(|id| Some(*id) != newest_leader || named.contains(id));
+        assert_eq!(named, expected, "{text}: {answers:#?}");
+        named_count += named.len();
+        unnamed_count += in_run.len() - named.len();
+    }
+    assert!(named_count > 0 && unnamed_count > 0, "{named_count}, {unnamed_count}");
 }
 
 #[test]
