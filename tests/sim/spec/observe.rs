@@ -55,6 +55,7 @@ impl Spec {
                 s.preset_candidacy = Some(s.term());
             }
             spec.servers.insert(*id, s);
+            spec.note_leader(*id);
         }
         compare::with_whole_view(&mut spec, view).expect("a cluster begins as it is set up");
         spec
@@ -69,10 +70,18 @@ impl Spec {
             self.event(stamped, view).map_err(|why| format!("{why} [{stamped:?}]"))?;
             if let Some(node) = stamped.node {
                 touched.insert(node.0);
+                self.note_leader(node.0);
             }
         }
         duties::are_done(self).map_err(after)?;
         compare::with_view(self, view, &touched).map_err(after)
+    }
+
+    /// Remembers this server's term if it leads, because it may stop within the same step.
+    fn note_leader(&mut self, id: u64) {
+        if let Some(s) = self.servers.get(&id).filter(|s| s.up && s.role == Role::Leader) {
+            self.last_won_term = self.last_won_term.max(s.term());
+        }
     }
 
     fn event(&mut self, stamped: &ClusterEvent, view: ClusterView<'_>) -> Verdict {

@@ -396,6 +396,8 @@ pub struct Spec {
     pub open: BTreeSet<u64>,
     pub last_event: u64,
     pub last_tick: u64,
+    /// The highest term that has had a leader, who may be gone by now.
+    pub last_won_term: u64,
     /// The randomly drawn election timeouts.
     pub draws: Vec<u64>,
 }

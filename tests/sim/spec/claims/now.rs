@@ -12,13 +12,11 @@ use crate::support::window::blank_app;
 use crate::support::window::frame_text::{blank, now_lines};
 use granary::cluster::action::MessageFilter;
 use granary::cluster::{
-    Action, ClusterEvent, ClusterView, EventBuffer, Fact, NetworkSettings, NodeView, PlanStatus,
-    Setup,
+    Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
 };
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::log::wire::decode_command;
-use granary::node::Event;
 use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
@@ -568,10 +566,7 @@ impl Moment<'_> {
     fn is_stale(&self, id: u64) -> bool {
         let term = self.s(id).term();
         let ahead = self.truth.servers_where(|s| image(s).term > term);
-        let is_later_win = |it: &ClusterEvent| matches!(it.fact, Fact::Node(Event::Leader { term: won, .. }) if won.0 > term);
-        self.truth.spec.servers.values().any(|s| s.role == Role::Leader && s.term() > term)
-            || self.simulation.feed().newest_first().any(is_later_win)
-            || ahead.len() as u64 >= self.majority()
+        self.truth.spec.last_won_term > term || ahead.len() as u64 >= self.majority()
     }
 
     fn is_candidate(&self, id: u64) -> bool {

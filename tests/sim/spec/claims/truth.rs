@@ -95,7 +95,10 @@ impl Truth {
 
     fn note(&mut self, node: NodeId, event: &Event, view: ClusterView<'_>) {
         match *event {
-            Event::Leader { votes, .. } => {
+            Event::Leader { term, votes, .. } => {
+                if !self.follows {
+                    self.spec.last_won_term = self.spec.last_won_term.max(term.0);
+                }
                 let members = view.node(node).map(NodeView::members).unwrap_or_default();
                 self.members.insert(node.0, ids(members.all()));
                 let all = !self.rules.is_on(RuleName::OnlyVotersCount);
