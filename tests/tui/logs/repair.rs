@@ -163,12 +163,16 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
         .sees("steps down as leader because s2 sent a higher term")
         .keys("/ rejects Enter n")
         .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
-    let mut window = pipelined_after(5, "").sized(80, 27);
-    window.keys(keys);
-    window.sees("without an answer s1 rejects s3's append: it has no #4");
-    window.keys("ss").sees("s1 rejects 2 appends from s3; the last: #3 has term 1, not 2");
-    window.sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
-    window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
+    // At 80x24, the row before the first rejection has scrolled out.
+    for (height, row_before) in [(24, ""), (27, "without an answer ")] {
+        let mut window = pipelined_after(5, "").sized(80, height);
+        window.keys(keys).sees(&format!("{row_before}s1 rejects s3's append: it has no #4"));
+        window.keys("ss").sees("s1 rejects 2 appends from s3; the last: #3 has term 1, not 2");
+        window.sees(
+            "s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2",
+        );
+        window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
+    }
 }
 
 #[test]
@@ -237,10 +241,13 @@ fn every_kind_of_refusal_has_its_reason_in_its_own_line() {
 
 #[test]
 fn elections_of_one_tick_are_one_line_and_a_win_names_its_votes() {
-    let mut window = TestWindow::of(5).sized(80, 27);
-    window.keys("1 t 3 t 5 t").sees("s1 s3 s5 start elections for term 1");
-    window.line("flush").sees("s1 becomes leader of term 1 with the votes of s1, s2 and s4");
-    window.misses("s1 has 3 of 5 votes").line("set delay 2").misses("because");
+    // At 80x24, the rows of the first commit push the win out.
+    for (height, line) in [(24, "until event leader"), (27, "flush")] {
+        let mut window = TestWindow::of(5).sized(80, height);
+        window.keys("1 t 3 t 5 t").sees("s1 s3 s5 start elections for term 1");
+        window.line(line).sees("s1 becomes leader of term 1 with the votes of s1, s2 and s4");
+        window.misses("s1 has 3 of 5 votes").line("set delay 2").misses("because");
+    }
 }
 
 #[test]

@@ -30,14 +30,18 @@ fn losses(window: &TestWindow) -> [BTreeMap<NodeId, usize>; 2] {
 
 #[test]
 fn a_repeated_loss_to_several_servers_names_them_all() {
-    pipelined_after(5, "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3")
-        .sized(80, 27)
-        .sees("s1's append to s3 s4 s5 is lost (2 times)")
-        .misses("to s4 s5")
-        .misses("to s3 s5");
-    after(5, "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3")
-        .sized(80, 27)
-        .sees("s1's append to s3 s4 s5 is lost (repeatedly)");
+    let line = "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3";
+    for (mut window, count) in
+        [(pipelined_after(5, line), "2 times"), (after(5, line), "repeatedly")]
+    {
+        // At 80x24, only the last write's rows fit.
+        window.sees("s1's append to s3 s4 s5 is lost").misses("to s4 s5").misses("to s3 s5");
+        window
+            .sized(80, 27)
+            .sees(&format!("s1's append to s3 s4 s5 is lost ({count})"))
+            .misses("to s4 s5")
+            .misses("to s3 s5");
+    }
 }
 
 #[test]

@@ -13,6 +13,10 @@ fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
         window.line("tick 19; submit x=5; tick 2").sees("own term 1 (§5.4.2)").misses("…");
         window.line("add s6; tick 9; remove s2; tick 2").sees("steps down");
     }
+    // A pane of three rows cuts only the reason, and keeps its source.
+    let mut window = TestWindow::of(5).sized(60, 22);
+    window.line("tick 19; submit x=5; tick 2");
+    window.sees("s2 commits #2 and answers x=5 with ok because").sees("… (§5.4.2)");
 }
 
 #[test]
