@@ -16,7 +16,6 @@ use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::wipe;
-use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::sheet::{self, Sheet};
 use crate::tui::view_model::{PaneRow, Target, View};
 use ratatui::buffer::Buffer;
@@ -76,22 +75,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         layout.to_mut().make_room_for(list);
     }
     for pane_place in &layout.places {
-        if pane_place.pane == Pane::Logs {
-            let is_focused = shows_focus(view.ui, Pane::Logs);
-            let listed = store::requests::listed(view, layout.inner(Pane::Store));
-            logs::draw_panes(
-                view,
-                pane_place.area,
-                layout.client_line(),
-                &listed,
-                is_focused,
-                buffer,
-            );
-        } else if pane_place.pane == Pane::StoreBand {
-            store::band::draw(view, pane_place.area, buffer);
-        } else {
-            draw_fixed_pane(view, pane_place, buffer);
-        }
+        draw_fixed_pane(view, &layout, pane_place, buffer);
     }
     if let Some(area) = layout.reading_area {
         draw_reading_column(view, area, buffer);
@@ -116,7 +100,7 @@ fn draw_edges(view: &View<'_>, layout: &Layout, list: Option<Rect>, buffer: &mut
     edges::draw(&areas, view.theme, buffer);
 }
 
-fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {
+fn draw_fixed_pane(view: &View<'_>, layout: &Layout, pane_place: &PanePlace, buffer: &mut Buffer) {
     let row = pane_place.pane.row();
     if let Some(notice) = placeholder(view, pane_place.pane) {
         let heading = Heading::counting(view.theme, notice);
@@ -124,8 +108,12 @@ fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer)
         heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
         return;
     }
-    let heading = (row.title)(view, pane_place.area.width);
     let is_focused = shows_focus(view.ui, pane_place.pane);
+    if let Some(draw) = row.draw_with_heading {
+        draw(view, layout, pane_place.area, is_focused, buffer);
+        return;
+    }
+    let heading = (row.title)(view, pane_place.area.width);
     heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
     (row.draw)(view, pane_place.inner(), buffer);
 }
@@ -206,17 +194,11 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> V
     if view.shows_presenter(layout) {
         return Vec::new();
     }
-    let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
     if let Some((sheet, area)) = sheet_at(view, layout, position) {
         return Vec::from_iter(sheet.key_at(view, area, position));
     }
-    match layout.pane_at(position).map(|placed| placed.pane) {
-        Some(Pane::StoreBand) if !is_in_list => vec![view.keymap.key(BindingId::Stores)],
-        Some(Pane::Now) if placeholder(view, Pane::Now).is_none() => {
-            now::keys_at(view, layout, position).unwrap_or_default()
-        }
-        _ => Vec::new(),
-    }
+    let shown = layout.pane_at(position).filter(|it| placeholder(view, it.pane).is_none());
+    shown.and_then(|it| (it.pane.row().keys_at)(view, layout, position)).unwrap_or_default()
 }
 
 /// The sheet in the reading column and its area, if that has this cell.

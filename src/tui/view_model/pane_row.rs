@@ -6,8 +6,10 @@ use crate::raft::ids::{Index, NodeId, Tick};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::explain::why::EventHistory;
 use crate::tui::features::causes::state::Subject;
+use crate::tui::state::layout::Layout;
 use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -26,6 +28,10 @@ pub struct PaneRow {
     /// Returns the length of the pane's list, and how many rows fit in an area.
     pub(crate) rows: fn(&View<'_>, Rect) -> Extent,
     pub draw: fn(&View<'_>, Rect, &mut Buffer),
+    /// Replaces `title` and `draw` for a fixed pane whose heading depends on what fits below it.
+    pub(crate) draw_with_heading: Option<DrawWithHeading>,
+    /// The keys that a click on a fixed pane presses, instead of selecting something.
+    pub(crate) keys_at: fn(&View<'_>, &Layout, Position) -> Option<Vec<Key>>,
     /// The target of a click in its area. With `None`, the click only focuses the pane.
     pub(crate) hit: fn(&View<'_>, Rect, Position) -> Option<Target>,
     /// Applies a motion, given the number of servers. Returns whether anything moved.
@@ -41,6 +47,9 @@ pub struct PaneRow {
     /// Whether it stays visible during a lesson's question, because it cannot give the answer away.
     pub(crate) stays_at_questions: bool,
 }
+
+/// Draws a pane into its whole area, given whether its heading shows the focus.
+pub(crate) type DrawWithHeading = fn(&View<'_>, &Layout, Rect, bool, &mut Buffer);
 
 /// The defaults for a pane's definition.
 pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
@@ -62,6 +71,8 @@ pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
     title: |_, _| Heading::default(),
     rows: |_, _| Extent::default(),
     draw: |_, _, _| {},
+    draw_with_heading: None,
+    keys_at: |_, _, _| None,
     hit: |_, _, _| None,
     go: |ui, motion, _, extent| ui.scroll(motion, extent),
     texts: None,

@@ -26,14 +26,16 @@ mod table;
 pub(crate) mod text_table;
 mod zoomed;
 
-use super::details;
+use super::{details, store};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
 use crate::session::RequestRecord;
-use crate::sim::cluster::event::{Fact, Outcome, RequestId};
+use crate::sim::cluster::event::{Fact, Outcome};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::features::causes::state::Subject;
-use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
+use crate::tui::state::layout::{
+    Layout, WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top,
+};
 use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -49,7 +51,8 @@ use zoomed::ZoomedLogs;
 
 pub const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
-    // The window calls `draw_panes` instead of `title` and `draw`, because the table has three titles.
+    // The table has three titles.
+    draw_with_heading: Some(draw_panes),
     title: |view, width| {
         let table = Table::new(view, TableKind::Panes, Rect { width, ..Rect::ZERO });
         let says =
@@ -166,14 +169,7 @@ fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
 }
 
 /// Draws the panes with their titles into `area`, and the line below them if there is one.
-pub(crate) fn draw_panes(
-    view: &View<'_>,
-    area: Rect,
-    line_below: Option<Rect>,
-    listed_requests: &[RequestId],
-    is_focused: bool,
-    buffer: &mut Buffer,
-) {
+fn draw_panes(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: &mut Buffer) {
     let (title_line, inner) = split_top(area, 1);
     if let Some(logs) = given::shown(view) {
         Heading::default().draw("Your logs", is_focused, view.theme, area, buffer);
@@ -192,6 +188,7 @@ pub(crate) fn draw_panes(
     }
     let table = Table::new(view, TableKind::Panes, inner);
     table.draw(view, buffer);
+    let line_below = layout.client_line();
     let has_deleted_entries =
         line_below.is_some_and(|line| deleted::draw_below_table(view, &table, line, buffer));
     let line_below = line_below.filter(|_| !has_deleted_entries);
@@ -199,7 +196,8 @@ pub(crate) fn draw_panes(
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
     draw_edges(view, &table, area, buffer);
     if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
-        clients::draw(view, listed_requests, line, buffer);
+        let listed_requests = store::requests::listed(view, layout.inner(Pane::Store));
+        clients::draw(view, &listed_requests, line, buffer);
     }
     if view.is_start() && view.last_index() == Index::ZERO {
         let [_, logs, _] = table.split(below_heading(inner));

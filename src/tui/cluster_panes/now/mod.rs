@@ -26,7 +26,7 @@ use ratatui::text::Line;
 use std::ops::Range;
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, ..PANE_DEFAULTS };
+    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, keys_at, ..PANE_DEFAULTS };
 
 /// From this width on, the sentences fit into two lines.
 const WIDTH_FOR_TWO_LINES: u16 = 50;
@@ -207,7 +207,7 @@ pub(crate) fn caption_of_list(view: &View<'_>, layout: &Layout) -> Line<'static>
 }
 
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
-pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
+fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
     let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
     if position.y + 1 == area.y {

@@ -6,16 +6,24 @@ use super::{equal_stores, key_counts, no_store_note};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::state::Pane;
+use crate::tui::state::layout::Layout;
 use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::store_keys::{Exclusion, Keys, keys_by_importance};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
-/// The band draws its own title, because that depends on what fits into its rows.
-pub(crate) const PANE: PaneRow = PaneRow { pane: Pane::StoreBand, name: "Store", ..PANE_DEFAULTS };
+pub(crate) const PANE: PaneRow = PaneRow {
+    pane: Pane::StoreBand,
+    name: "Store",
+    draw_with_heading: Some(|view, _, area, _, buffer| draw(view, area, buffer)),
+    keys_at,
+    stays_at_questions: true,
+    ..PANE_DEFAULTS
+};
 
 /// The width of `s1,2,4,5`. The keys stay in their columns while the followers lag behind the leader, unless
 /// that would hide a key.
@@ -99,6 +107,12 @@ pub(crate) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
             }
         }
     }
+}
+
+/// A click on the band opens the table, unless the list of messages covers that cell.
+fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
+    let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
+    (!is_in_list).then(|| vec![view.keymap.key(BindingId::Stores)])
 }
 
 fn draw_pairs(
