@@ -6,12 +6,13 @@ use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction
 use crate::tui::view_model::keymap::conditions::{
     NO_MESSAGE, damaged, down, server_not_running, server_to_restart,
 };
+use crate::tui::view_model::keymap::label;
 use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const CRASH: KeyBinding = row(
     KeyGroup::Nodes,
     &[char_key('x', |app| super::act_on_server(app, NodeAction::Crash))],
-    Always("crash"),
+    label::CRASH,
 )
 .id(BindingId::Crash)
 .help("crash the selected server: it loses its memory and keeps its disk")
@@ -22,7 +23,7 @@ pub(crate) const CRASH: KeyBinding = row(
 .footer(8);
 
 pub(crate) const RESTART: KeyBinding =
-    row(KeyGroup::Nodes, &[char_key('r', fallible!(super::restart_server))], Always("restart"))
+    row(KeyGroup::Nodes, &[char_key('r', fallible!(super::restart_server))], label::RESTART)
         .id(BindingId::Restart)
         .help("restart the selected server from its disk, or the only one that is down")
         .verb("restart s1")

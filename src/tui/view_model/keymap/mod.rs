@@ -5,6 +5,7 @@
 
 mod binding_id;
 pub(crate) mod conditions;
+pub(crate) mod label;
 mod modes;
 pub(crate) mod refusal;
 pub(crate) mod row;
@@ -20,6 +21,7 @@ use std::collections::BTreeMap;
 use strum::VariantArray;
 
 pub(crate) use binding_id::BindingId;
+pub use label::Label;
 
 pub(crate) type KeyHandler = fn(&mut App);
 
@@ -82,31 +84,6 @@ pub(crate) enum InBrowser {
     /// Something else, which this text describes.
     Described(&'static str),
     Unavailable,
-}
-
-/// A footer label.
-#[derive(Clone, Copy)]
-pub enum Label {
-    Always(&'static str),
-    /// The first label, or the second one while the condition holds.
-    Unless(&'static str, fn(&View<'_>) -> bool, &'static str),
-}
-
-impl Label {
-    /// The label in the current state.
-    pub fn at(self, view: &View<'_>) -> &'static str {
-        match self {
-            Self::Unless(_, condition, alternative) if condition(view) => alternative,
-            _ => self.usual(),
-        }
-    }
-
-    /// The default label, regardless of state.
-    pub fn usual(self) -> &'static str {
-        match self {
-            Self::Always(label) | Self::Unless(label, ..) => label,
-        }
-    }
 }
 
 /// A heading of the help.

@@ -2,7 +2,7 @@
 //!
 //! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
 //!
-//! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds.
+//! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds. [`Label::Worded`] takes a function.
 //! - `.id(..)` names the row, so that the footer, the action menu and other code can refer to it.
 //! - `.footer(rank)` lists the key in the footer, rank 1 first. `.urgent_if(..)` adds it to the fixed hints.
 //! - `.verb(..)` is the statement that does the same at the prompt.
@@ -27,7 +27,9 @@ pub(crate) mod prelude {
     pub(crate) use crate::tui::view_model::View;
     pub(crate) use crate::tui::view_model::keymap::Label::{self, Always, Unless};
     pub(crate) use crate::tui::view_model::keymap::conditions::{hidden_in_role_play, refuse_if};
-    pub(crate) use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
+    pub(crate) use crate::tui::view_model::keymap::{
+        BindingId, KeyBinding, KeyGroup, KeyHandler, label,
+    };
 }
 
 pub(crate) const PANES_AND_LISTS: &[Mode] = &[Mode::Panes, Mode::List];

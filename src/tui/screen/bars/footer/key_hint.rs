@@ -33,10 +33,9 @@ impl KeyHint {
         } else {
             binding.shown()
         };
-        let mut label = binding.label.at(view).to_owned();
+        let mut label = binding.label.in_footer(view, None);
         match binding.id {
             Some(BindingId::Tick) => label = repeat_label.map_or(label, str::to_owned),
-            Some(BindingId::Crash) if !view.task_allows("restart") => label.push_str(" for good"),
             Some(BindingId::AnswerQuestion) => {
                 if let Some(choice_count) = view.open_choices() {
                     keys = format!("A-{}", ANSWER_LETTERS[choice_count.saturating_sub(1)]);

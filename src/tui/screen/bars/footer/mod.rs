@@ -236,12 +236,9 @@ fn fixed_hint(view: &View<'_>, id: BindingId) -> Option<KeyHint> {
     };
     // If another binding shadows the key, the hint describes that binding.
     let (binding, _) = keymap::topmost_binding(view.keymap.key(id), view)?;
-    let mut hint = KeyHint { width_min, ..KeyHint::new(view, binding, None) };
-    // The selection follows the leader without notice.
-    if binding.is(BindingId::Crash) || binding.is(BindingId::Restart) {
-        hint.label.insert_str(binding.label.usual().len(), &format!(" {}", server.id()));
-    }
-    Some(hint)
+    // The selection follows the leader without notice, so a key that acts on it names it.
+    let label = binding.label.in_footer(view, Some(server.id()));
+    Some(KeyHint { label, width_min, ..KeyHint::new(view, binding, None) })
 }
 
 /// Hints for the available keys, most important first, as many as fit.
