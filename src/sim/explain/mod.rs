@@ -1,8 +1,9 @@
 //! Explanations: a sentence for every event, causal chains, and answers to "why" questions. Use it to tell a person
 //! what happened in a run, in the words of the window.
 //!
-//! `wording` puts an event into words. `why` answers questions about the current state from [`Facts`]; `causes`
-//! traces an event back to its cause. `trace` has the machine-readable formats.
+//! `facts` says what is true of a cluster, and `wording` puts that and each event into words. `why` answers questions
+//! about the current state, `causes` traces an event back, and `rpc` follows one message through Figure 2. `trace` has
+//! the machine-readable formats.
 //!
 //! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`Facts`]. Whatever
 //! is shown is also reported as a value (see `claim.rs`), which the tests check.

@@ -1,7 +1,8 @@
 //! Finds the terms, votes, commit indexes and roles that follow from an edit.
 //!
 //! The values that the user has changed are fixed. The old values are added to them in the order of their importance, and
-//! each is kept if the [search](crate::sim::exam::solver::state_check) still finds a run. That run supplies the values that were not kept.
+//! each is kept if the [search](crate::sim::exam::solver::state_check) still finds a run. That run supplies the
+//! values that were not kept.
 //! Most old values fit, so they are tried many at a time, and a group is halved only if it fails.
 
 use super::start::Start;

@@ -1,7 +1,6 @@
 //! Decides who can win the next election: by the logs alone, and with the given terms, votes and faults.
 
-use super::start::PresetRoles;
-use super::start::Start;
+use super::start::{PresetRoles, Start};
 use super::{Answers, Row, Subject, Verdict};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Tally;

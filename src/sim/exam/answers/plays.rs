@@ -3,13 +3,11 @@
 use super::Answers;
 use super::elections::{ElectionOutcome, describe_refusals};
 use super::repair::FollowerRepair;
-use super::start::PresetRoles;
-use super::start::Start;
+use super::start::{PresetRoles, Start};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::NodeSettings;
-use crate::raft::node::event::words::joined;
-use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::node::event::words::{entries, joined, nodes};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::in_quotes;
 use crate::sim::exam::model::command::GivenCommand;

@@ -1,4 +1,5 @@
-//! Says which entries are safe, which can be lost, and which will be lost. [`crate::sim::exam::solver::future`] has the reasoning.
+//! Says which entries are safe, which can be lost, and which will be lost.
+//! [`crate::sim::explain::facts::future`] has the reasoning.
 
 use super::moment::RunFacts;
 use super::{Answers, Row, Subject, Verdict};
@@ -6,7 +7,7 @@ use crate::raft::ids::{Index, Term};
 use crate::raft::node::Role;
 use crate::raft::node::event::words::entries;
 use crate::sim::exam::model::given::Logs;
-use crate::sim::exam::solver::future::Future;
+use crate::sim::explain::facts::future::Future;
 use crate::sim::explain::facts::log_tree::{LogEnd, LogTree};
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The given logs as values: their entries, their servers' state and their faults. Read [`tree`] next.
+//! The given logs as values: their entries, their servers' state and their faults. Read [`given`] next.
 //!
 //! [`edit`] compares the user's changes with the original state, and [`start_rules`] says in which states servers may start.
 

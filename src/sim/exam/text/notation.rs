@@ -13,8 +13,7 @@
 use super::read::is_heading_or_range;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::Role;
-use crate::raft::text::LINE_ENDS;
-use crate::raft::text::TEXT_CHARS_MAX;
+use crate::raft::text::{LINE_ENDS, TEXT_CHARS_MAX};
 use crate::sim::exam::model::command::{GivenCommand, is_quotable, is_word};
 use crate::sim::exam::model::faults::{Links, Outage};
 use crate::sim::exam::model::given::{

@@ -1,5 +1,6 @@
 //! Recognizes three states that are worth stopping for, although no single event announces them: the cluster is at rest,
-//! a conflict is about to be repaired, or a split vote is complete. [`crate::sim::explain::wording::conclusions`] puts them into words.
+//! a conflict is about to be repaired, or a split vote is complete.
+//! [`crate::sim::explain::wording::conclusions`] puts them into words.
 
 use super::Facts;
 use super::conflict::first_conflict_between;

@@ -1,7 +1,7 @@
 //! Reachability: which running servers can exchange messages in both directions.
 //!
 //! A link is broken if it is cut, or loses every message; held messages may still arrive. Messages in flight are ignored
-//! here: see [`crate::sim::explain::facts`]. [`super::links`] has the faults of single links.
+//! here: see [`super::Facts`]. [`super::links`] has the faults of single links.
 
 use super::links::LinkFault;
 use crate::raft::ids::{NodeId, NodeSet};

@@ -1,5 +1,5 @@
-//! Decides whether an entry in a running cluster can still be lost. It builds on [`crate::sim::exam`], which
-//! considers only the logs.
+//! Decides whether an entry in a running cluster can still be lost. It builds on
+//! [`future`](crate::sim::explain::facts::future), which considers only the logs.
 //!
 //! If the logs alone allow a loss, so does the cluster, because all servers may restart and all messages may be lost.
 //! The converse is false: a stale leader, a candidate, a message in flight or an unsynced write can cause a loss that

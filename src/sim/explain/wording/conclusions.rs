@@ -2,8 +2,7 @@
 
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::Tally;
-use crate::raft::node::event::words::entries;
-use crate::raft::node::event::words::joined;
+use crate::raft::node::event::words::{entries, joined};
 use crate::raft::text::number_word;
 use crate::sim::cluster::ClusterView;
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest, SplitVote};

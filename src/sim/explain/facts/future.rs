@@ -18,8 +18,8 @@
 //! All this assumes that no server leads. A server that does, even a stale leader, can first change some logs without an
 //! election: see [`LogTree::openings`].
 
+use super::log_tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, NodeSet, Term};
-use crate::sim::explain::facts::log_tree::{LogEnd, LogTree, Round};
 
 impl LogTree {
     /// The servers that lack an entry, and can win the next election.
