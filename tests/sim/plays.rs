@@ -9,9 +9,9 @@ use crate::support::play_files::{package_root, play_files, read_play, relative_p
 use granary::check::Violation;
 use granary::cluster::ClusterEvent;
 use granary::explain::trace::lines::trace_line;
+use granary::explain::weight::is_notable;
 use granary::play::print::play_text;
 use granary::play::{Instruction, Play, parse_play};
-use granary::session::feed::is_notable;
 use granary::session::{BUDGET, NoObserver, Observer, Verdict, run_play};
 use std::collections::BTreeMap;
 use std::fs;

@@ -15,8 +15,8 @@ use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, Loss, MessageSummary};
+use crate::sim::explain::weight::is_notable;
 use crate::sim::explain::wording::names::message_name;
-use crate::sim::follow;
 use crate::sim::history::tree::Tree;
 use crate::sim::history::{BranchId, History};
 use branches::{Branches, Dated};
@@ -335,10 +335,4 @@ fn is_same_incarnation(a: &ClusterEvent, b: &ClusterEvent) -> bool {
 fn push_bounded<T>(queue: &mut VecDeque<T>, item: T, len_max: usize) {
     queue.push_back(item);
     queue.drain(..queue.len().saturating_sub(len_max));
-}
-
-/// Whether an event is worth showing, as opposed to ordinary traffic.
-pub fn is_notable(event: &ClusterEvent) -> bool {
-    let is_routine_lost = matches!(event.fact, Fact::Lost { kind, why, .. } if kind.is_routine() && why != Loss::Dropped);
-    event.row().notable && !is_routine_lost && !follow::is_unsynced(event)
 }

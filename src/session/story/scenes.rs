@@ -6,6 +6,7 @@ use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, PlanStatus};
 use crate::sim::explain::facts::topics::Topics;
+use crate::sim::explain::weight::is_fault;
 use crate::sim::play::script::Script;
 use crate::sim::play::statement::Instruction;
 
@@ -160,16 +161,4 @@ impl SceneFinder {
     fn add(&mut self, kind: SceneKind) {
         self.scenes.push(Scene { at: self.point, kind });
     }
-}
-
-fn is_fault(fact: &Fact) -> bool {
-    fact.is_crash()
-        || matches!(
-            fact,
-            Fact::Restarted { .. }
-                | Fact::WasCut { .. }
-                | Fact::Isolated { .. }
-                | Fact::Partitioned { .. }
-                | Fact::Healed { .. }
-        )
 }

@@ -10,9 +10,8 @@ pub mod lost_writes;
 use super::feed::Feed;
 use super::simulation::Simulation;
 use crate::raft::ids::{Index, Term, Tick};
-use crate::raft::node::Event;
+use crate::raft::node::event::words;
 use crate::raft::node::event::words::{Actor, Wording};
-use crate::raft::node::event::{CommitCause, words};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::action::{MessageAction, MessageChoice, Pick};
 use crate::sim::cluster::event::reason_form::ReasonForm;
@@ -22,6 +21,7 @@ use crate::sim::explain::Explanation;
 use crate::sim::explain::facts::PastFaults;
 use crate::sim::explain::facts::election::Election;
 use crate::sim::explain::facts::{Committed, Facts};
+use crate::sim::explain::weight::is_worth_reporting;
 use crate::sim::explain::why::{self, Answer, EventHistory, Reason, WhyQuestion};
 use crate::sim::explain::wording::{Circumstances, OnCopy, describe, explain_in, is_circumstance};
 use crate::sim::play::parse_error::ParseError;
@@ -261,23 +261,6 @@ fn carry_out(
         buffer.events.retain(|event| is_worth_reporting(event) || is_circumstance(event));
     }
     Ok(())
-}
-
-fn is_worth_reporting(event: &ClusterEvent) -> bool {
-    matches!(
-        event.fact,
-        Fact::Node(
-            Event::Leader { .. }
-                | Event::SteppedDown { .. }
-                | Event::Truncated { .. }
-                | Event::Commit { by: CommitCause::Counted { .. }, .. }
-                | Event::Campaign { .. }
-        ) | Fact::Answered { .. }
-            | Fact::Restarted { .. }
-            | Fact::Crashed { .. }
-            | Fact::Torn { .. }
-            | Fact::DamageFound { .. }
-    )
 }
 
 /// The cluster in one clause: `s3 leads term 4, and #13 is committed`.

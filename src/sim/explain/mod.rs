@@ -2,8 +2,8 @@
 //! what happened in a run, in the words of the window.
 //!
 //! `facts` says what is true of a cluster, and `wording` puts that and each event into words. `why` answers questions
-//! about the current state, `causes` traces an event back, and `rpc` follows one message through Figure 2. `trace` has
-//! the machine-readable formats.
+//! about the current state, `causes` traces an event back, and `rpc` follows one message through Figure 2. `weight`
+//! says how much an event matters, and `trace` has the machine-readable formats.
 //!
 //! Explanations never count servers themselves: they show a [`crate::raft::node::Tally`] from [`Facts`]. Whatever
 //! is shown is also reported as a value (see `claim.rs`), which the tests check.
@@ -20,6 +20,8 @@ pub mod mentions;
 pub(crate) mod rpc;
 #[doc(hidden)]
 pub mod trace;
+#[doc(hidden)]
+pub mod weight;
 #[doc(hidden)]
 pub mod why;
 pub(crate) mod wording;

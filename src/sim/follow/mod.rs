@@ -21,7 +21,7 @@ pub mod replayer;
 mod takeover;
 
 pub use cluster_file::ClusterFile;
-pub use news::{News, because, is_unsynced};
+pub use news::{News, because};
 pub use record::{Arrival, Item, RecordFrame, Start, read_frame};
 pub use replayer::{Divergence, Replayer, Stall};
 pub use takeover::{detach, is_replay};

@@ -2,9 +2,7 @@
 
 use super::replayer::Stall;
 use crate::raft::ids::NodeId;
-use crate::sim::cluster::bounds::NEVER;
-use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{Action, ClusterEvent};
+use crate::sim::cluster::Action;
 
 pub use crate::sim::explain::wording::processes::because;
 
@@ -23,10 +21,4 @@ pub struct News {
     pub silences: Vec<Stall>,
     /// No server seems to be running any more.
     pub is_over: bool,
-}
-
-/// Whether an event is a server process's write that is not synced yet. The sync is an event of its own.
-pub fn is_unsynced(event: &ClusterEvent) -> bool {
-    // In a replay, the sync of a write is scheduled `NEVER` ticks ahead.
-    matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }

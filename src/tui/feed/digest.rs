@@ -6,11 +6,11 @@
 use super::recurrence::Extension;
 use super::rows::{FeedEvents, FeedRow, leaves_client};
 use crate::raft::node::Event;
-use crate::raft::node::event::CommitHold;
 use crate::raft::node::event::words::Wording;
 use crate::session::{Feed, Simulation};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::explain::weight::is_bookkeeping;
 use crate::sim::explain::wording::disk_write::DiskWrite;
 
 /// How many events before a write are searched for the same write on other servers.
@@ -36,7 +36,7 @@ pub(super) fn condense(
             return true;
         }
         let is_routine_row = row.alarm.is_none()
-            && (row.step_events(events).all(is_routine) || events.is_repeat(row));
+            && (row.step_events(events).all(is_bookkeeping) || events.is_repeat(row));
         if is_routine_row && last_position(row) < newest {
             return pinned.is_some_and(|pinned| has_event(row, simulation.feed(), pinned));
         }
@@ -102,36 +102,6 @@ fn last_position(row: &FeedRow) -> usize {
 /// Whether an event belongs to the row's step, on any of its servers.
 pub(crate) fn has_event(row: &FeedRow, feed: &Feed, id: EventId) -> bool {
     row.step_positions().any(|position| feed.get(position).is_some_and(|event| event.id == id))
-}
-
-/// Whether an event is bookkeeping, or reports a temporary state such as a commit that waits for a majority.
-pub(crate) fn is_routine(event: &ClusterEvent) -> bool {
-    event.off.is_none()
-        && matches!(
-            event.fact,
-            Fact::Written { .. }
-                | Fact::Node(
-                    Event::VoteCounted { .. }
-                        | Event::PrevoteCounted { .. }
-                        | Event::Follows { .. }
-                        | Event::BackedOff { .. }
-                        | Event::Retried { .. }
-                        | Event::CommitHeld { why: CommitHold::Minority { .. }, .. }
-                )
-        )
-}
-
-/// Whether an event only sets up a play's next scene, for example by holding messages or fixing a timeout.
-pub(super) fn is_scene_setup(event: &ClusterEvent) -> bool {
-    matches!(
-        event.fact,
-        Fact::Losing(_)
-            | Fact::Keeping(_)
-            | Fact::Held(_)
-            | Fact::Released(_)
-            | Fact::TimeoutSet { .. }
-            | Fact::Set(_)
-    )
 }
 
 pub(crate) fn is_rejection(event: &ClusterEvent) -> bool {

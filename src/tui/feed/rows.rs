@@ -4,7 +4,7 @@
 //! share a row, and so do repetitions, but no step moves above one that it may depend on.
 //! Without a filter, [`super::digest`] then removes routine rows.
 
-use super::digest::{condense, has_event, is_rejection, is_routine, is_scene_setup};
+use super::digest::{condense, has_event, is_rejection};
 use super::filter::FeedFilter;
 use super::recurrence::{Extension, is_repeat};
 use super::rejections::RejectionSeries;
@@ -20,6 +20,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss, Outcome};
 use crate::sim::explain::mentions::sender;
+use crate::sim::explain::weight::{is_bookkeeping, is_intervention, is_scene_setup};
 use crate::sim::explain::wording::are_in_same_step;
 use std::mem::discriminant;
 
@@ -490,18 +491,6 @@ pub(crate) fn leaves_client(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Answered { outcome: Outcome::Unknown(_), .. })
 }
 
-/// Whether an event changes the cluster from outside, as a crash, a heal or a setting does.
-fn is_intervention(event: &ClusterEvent) -> bool {
-    !matches!(
-        event.fact,
-        Fact::Node(_)
-            | Fact::Lost { .. }
-            | Fact::Written { .. }
-            | Fact::Asked { .. }
-            | Fact::Answered { .. }
-    )
-}
-
 /// Whether a step has to stay below an earlier event: an intervention, a request, or a step of its own server or of the
 /// sender of its message.
 fn must_follow(step: &FeedRow, earlier: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
@@ -511,7 +500,7 @@ fn must_follow(step: &FeedRow, earlier: &ClusterEvent, feed: &FeedEvents<'_>) ->
         _ if is_intervention(earlier) => return true,
         // Of the routine events, only this kind can remain on the screen.
         Fact::Node(Event::BackedOff { .. }) => earlier.node,
-        _ if is_routine(earlier) => None,
+        _ if is_bookkeeping(earlier) => None,
         _ => earlier.node,
     };
     server.is_some()

@@ -13,10 +13,10 @@ use crate::session::Simulation;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId};
+use crate::sim::explain::weight::is_bookkeeping;
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::tui::features::causes::state::Subject;
-use crate::tui::feed::digest::is_routine;
 use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::state::{Pane, Ui};
@@ -342,7 +342,8 @@ impl<'a> VisibleRows<'a> {
                 // A routine event, such as a late vote, would only distract from the main row.
                 let is_notable = |index: &usize| {
                     let step = events_of(view, &view.rows()[*index]);
-                    *view.ui.causes.filter() != FeedFilter::Off || !step.into_iter().all(is_routine)
+                    *view.ui.causes.filter() != FeedFilter::Off
+                        || !step.into_iter().all(is_bookkeeping)
                 };
                 let later = (cursor + 1..extent.count).rev().filter(is_notable);
                 let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());

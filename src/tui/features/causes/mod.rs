@@ -4,10 +4,10 @@ pub(crate) mod keys;
 pub(crate) mod questions;
 pub mod state;
 
-use crate::session::feed::is_notable;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::mentions::mentions;
+use crate::sim::explain::weight::is_notable;
 use crate::tui::cluster_panes::why::origin;
 use crate::tui::features::selection;
 use crate::tui::feed::filter::FeedFilter;

@@ -10,12 +10,12 @@ use crate::session::simulation::OpenPlay;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
+use crate::sim::explain::weight::{is_bookkeeping, is_worth_showing};
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
-use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
-use crate::tui::view_model::step_words::{is_deletion, is_worth_showing};
+use crate::tui::view_model::step_words::is_deletion;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 
 pub(crate) const PANE: PaneRow =
@@ -239,7 +239,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
 /// The latest event during the animation to a text. Routine events pass too quickly to read.
 fn animation_text(view: &View<'_>) -> String {
     let is_visible =
-        |it: &ClusterEvent| is_worth_showing(it) && !is_routine(it) && view.may_show(it);
+        |it: &ClusterEvent| is_worth_showing(it) && !is_bookkeeping(it) && view.may_show(it);
     let Some(newest) = view.simulation.newest_in_playback(is_visible) else {
         return "Watch what happens.".to_owned();
     };

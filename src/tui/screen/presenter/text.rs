@@ -1,10 +1,8 @@
 //! The presenter view's text: a page of the play, the last RPC, or the latest milestone.
 
-use crate::raft::node::Event;
 use crate::session::Page;
 use crate::session::milestones::KeyEvent;
-use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::Fact;
+use crate::sim::explain::weight::is_decisive;
 use crate::sim::history::Remark;
 use crate::tui::cluster_panes::now;
 use crate::tui::features::lesson::draw::page_rows;
@@ -13,17 +11,8 @@ use crate::tui::toolkit::pen::cells;
 use crate::tui::view_model::View;
 use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
 use crate::tui::view_model::sheet::SheetRow;
-use crate::tui::view_model::step_words::is_turning_point;
 use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
-
-/// Whether an event is a vote, a refused vote or a turning point. Commits are left to the text that follows.
-fn is_decisive(event: &ClusterEvent) -> bool {
-    let is_vote =
-        matches!(event.fact, Fact::Node(Event::VoteGranted { .. } | Event::VoteDenied { .. }));
-    let is_commit = matches!(event.fact, Fact::Node(Event::Commit { .. }));
-    is_vote || (is_turning_point(event) && !is_commit)
-}
 
 /// Fits the lines into `height` rows. Drops blank lines first, then joins the overflow into the last row, where the pen
 /// truncates it.

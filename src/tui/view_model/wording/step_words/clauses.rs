@@ -1,11 +1,11 @@
 //! Joins the events of a server's step into one sentence.
 
-use super::is_turning_point;
 use super::series::{describe_rejections, is_rejection_series};
 use crate::raft::node::Event;
 use crate::raft::text::join_with;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::explain::weight::is_turning_point;
 use crate::sim::explain::wording::{Circumstances, Description, ShortReason, describe};
 use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::feed::recurrence::Extension;

@@ -169,26 +169,6 @@ pub(crate) fn is_deletion(view: &View<'_>, event: &ClusterEvent) -> bool {
     Deletion::by_event(view.simulation, event).is_some()
 }
 
-/// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
-pub(crate) fn is_turning_point(event: &ClusterEvent) -> bool {
-    event.fact.is_crash()
-        || matches!(
-            event.fact,
-            Fact::Node(
-                Event::Campaign { .. }
-                    | Event::Leader { .. }
-                    | Event::Commit { .. }
-                    | Event::Truncated { .. }
-            ) | Fact::Partitioned { .. }
-        )
-}
-
-/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
-/// earlier action.
-pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
-    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
-}
-
 /// The intended recipients of a row's lost messages.
 pub fn receivers(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> Vec<NodeId> {
     let others = row.others.iter().filter_map(|position| view.simulation.feed().get(*position));
