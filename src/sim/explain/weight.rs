@@ -1,5 +1,7 @@
 //! Says how much an event matters. It looks at one event alone: `session::milestones` also considers the earlier ones.
 
+use super::wording::Circumstances;
+use super::wording::removed::Deletion;
 use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, CommitHold};
 use crate::sim::cluster::bounds::NEVER;
@@ -116,4 +118,9 @@ pub(crate) fn is_worth_reporting(event: &ClusterEvent) -> bool {
             | Fact::Torn { .. }
             | Fact::DamageFound { .. }
     )
+}
+
+/// Whether an event removed entries from a log, other than by compaction.
+pub(crate) fn is_deletion(run: &dyn Circumstances, event: &ClusterEvent) -> bool {
+    Deletion::by_event(run, event).is_some()
 }

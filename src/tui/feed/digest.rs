@@ -7,7 +7,7 @@ use super::recurrence::Extension;
 use super::rows::{FeedEvents, FeedRow, leaves_client};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
-use crate::session::{Feed, Simulation};
+use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::explain::weight::is_bookkeeping;
@@ -38,7 +38,7 @@ pub(super) fn condense(
         let is_routine_row = row.alarm.is_none()
             && (row.step_events(events).all(is_bookkeeping) || events.is_repeat(row));
         if is_routine_row && last_position(row) < newest {
-            return pinned.is_some_and(|pinned| has_event(row, simulation.feed(), pinned));
+            return pinned.is_some_and(|pinned| row.has_event(simulation.feed(), pinned));
         }
         if row.count > 1 && (is_routine_row || row.step_events(events).all(is_rejection_or_delay)) {
             // Show the newest of the repeats instead of the oldest.
@@ -97,11 +97,6 @@ fn last_position(row: &FeedRow) -> usize {
         Some(step_start) => row.newest.max(step_start + row.events - 1),
         None => row.newest,
     }
-}
-
-/// Whether an event belongs to the row's step, on any of its servers.
-pub(crate) fn has_event(row: &FeedRow, feed: &Feed, id: EventId) -> bool {
-    row.step_positions().any(|position| feed.get(position).is_some_and(|event| event.id == id))
 }
 
 pub(crate) fn is_rejection(event: &ClusterEvent) -> bool {

@@ -3,8 +3,9 @@
 //!
 //! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out, and [`round`] makes the rows of a caption. The
 //! other files each read one kind of fact from the events. A row's sentence is in
-//! [`step_words`](crate::tui::view_model::step_words).
+//! [`step_words`].
 
+pub(crate) mod caption;
 pub(crate) mod digest;
 pub(crate) mod filter;
 pub(crate) mod recurrence;
@@ -12,4 +13,5 @@ pub(crate) mod refusals;
 pub(crate) mod rejections;
 pub(crate) mod round;
 pub mod rows;
+pub mod step_words;
 pub(crate) mod transition;

@@ -4,7 +4,7 @@
 //! share a row, and so do repetitions, but no step moves above one that it may depend on.
 //! Without a filter, [`super::digest`] then removes routine rows.
 
-use super::digest::{condense, has_event, is_rejection};
+use super::digest::{condense, is_rejection};
 use super::filter::FeedFilter;
 use super::recurrence::{Extension, is_repeat};
 use super::rejections::RejectionSeries;
@@ -334,7 +334,7 @@ pub(crate) fn line_of(
     // The event may have been merged into an earlier row, in which another server did the same.
     let mut nearby = (0..=last_before).rev().take(FOLD_LINES_MAX + 1);
     let contains_event =
-        |index: &usize| rows.get(*index).is_some_and(|row| has_event(row, feed, id));
+        |index: &usize| rows.get(*index).is_some_and(|row| row.has_event(feed, id));
     nearby.find(contains_event).unwrap_or(last_before)
 }
 
@@ -354,6 +354,11 @@ impl FeedRow {
     /// The feed positions of the events of the row's step, on all of its servers.
     pub(crate) fn step_positions(&self) -> impl Iterator<Item = usize> {
         self.place.iter().chain(&self.others).flat_map(|first| *first..first + self.events)
+    }
+
+    /// Whether an event belongs to the row's step, on any of its servers.
+    pub fn has_event(&self, feed: &Feed, id: EventId) -> bool {
+        self.step_positions().any(|position| feed.get(position).is_some_and(|it| it.id == id))
     }
 
     /// A row for a step that is not in the feed.
@@ -387,6 +392,16 @@ impl FeedRow {
             Some(position) => feed.get(position),
             None => walked,
         }
+    }
+
+    /// The events of the row's step, or else the current event of a cause walk.
+    pub fn events_in<'a>(
+        &self,
+        feed: &'a Feed,
+        walked: Option<&'a ClusterEvent>,
+    ) -> Vec<&'a ClusterEvent> {
+        let Some(first) = self.place else { return Vec::from_iter(walked) };
+        (first..first + self.events).filter_map(|position| feed.get(position)).collect()
     }
 
     /// The events of the step of the row's first server.

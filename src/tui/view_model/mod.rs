@@ -16,7 +16,6 @@
 //! sentence of the Now pane needs a case in `sim/explain/facts/situation`, its words in `cluster_panes/now`, and a check that
 //! it is true in `tests/sim/spec/claims/now.rs`. An event is put into words by [`crate::sim::explain::wording`].
 
-pub(crate) mod caption;
 mod comparison;
 pub(crate) mod deletions;
 mod disclosure;
@@ -46,6 +45,5 @@ pub use pane_row::PaneRow;
 pub(crate) use pane_row::{Target, newest_or};
 pub(crate) use status::ServerStatus;
 pub use view::View;
-pub use wording::step_words;
 pub(crate) use wording::words;
 pub(crate) use wording::{rpc_lines, shorten};

@@ -7,7 +7,6 @@ use super::comparison::Comparison;
 use super::disclosure::Disclosure;
 use super::keymap::Keymap;
 use super::log_check::LogChecks;
-use super::step_words::{events_of, is_deletion};
 use super::subject::{FrameSubject, PageSubject};
 use super::timers::TimerRace;
 use super::{Layer, PaneRow, deletions, prose, shorten};
@@ -22,6 +21,7 @@ use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::facts::links::{FaultyLink, LinkFault, faulty_links};
 use crate::sim::explain::facts::topics::Topics;
+use crate::sim::explain::weight::is_deletion;
 use crate::sim::follow;
 use crate::sim::play::pointing::Pointer;
 use crate::tui::feed::filter::FeedFilter;
@@ -346,12 +346,18 @@ impl<'a> View<'a> {
         })
     }
 
+    /// The events of one of the [rows](Self::rows).
+    pub(crate) fn events_of(&self, row: &FeedRow) -> Vec<&'a ClusterEvent> {
+        row.events_in(self.simulation.feed(), self.walk_event())
+    }
+
     /// The event under the Why pane's cursor.
     pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
         let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
         let row = self.rows().get(line)?;
         // Prefer the row's deletion, even if the same append has first raised the term.
-        let deletion = events_of(self, row).into_iter().find(|event| is_deletion(self, event));
+        let deletion =
+            self.events_of(row).into_iter().find(|event| is_deletion(self.simulation, event));
         deletion.or_else(|| row.event(self.simulation.feed(), self.walk_event()))
     }
 

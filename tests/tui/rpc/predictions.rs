@@ -14,7 +14,7 @@ use granary::session::course::role_play::scene::StepPreview;
 use granary::session::course::role_play::table::{QuestionRow, ROWS};
 use granary::transport::MessageNumber;
 use granary::tui::feed::rows::FeedRow;
-use granary::tui::view_model::step_words::StepWords;
+use granary::tui::feed::step_words::StepWords;
 
 const TEXTBOOK: &str = "set pipeline off; set backtrack one; set noop off";
 
@@ -54,7 +54,7 @@ fn check_delivery(window: &mut TestWindow) -> Option<String> {
     let step = if notable.is_empty() { routine } else { notable };
     let view = window.app.view();
     let row = FeedRow::of_step(step.len());
-    let words = StepWords::of(&view, &row, &step, u16::MAX);
+    let words = StepWords::of(view.row_context(), &row, &step, u16::MAX);
     let mut confirmed = expected;
     for text in [words.what.clone(), words.reason()] {
         // The Why pane cites the paper at the first use of these features.

@@ -5,7 +5,7 @@ use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::session::feed::FEED_MAX;
-use granary::tui::view_model::step_words::receivers;
+use granary::tui::feed::step_words::receivers;
 use std::collections::BTreeMap;
 
 /// How many messages each server has missed: according to the rows, and according to the events.
@@ -15,7 +15,7 @@ fn losses(window: &TestWindow) -> [BTreeMap<NodeId, usize>; 2] {
     let mut in_rows = BTreeMap::new();
     for row in view.rows() {
         let first = row.event(feed, None).expect("the row is in the feed");
-        for receiver in receivers(&view, row, first) {
+        for receiver in receivers(view.simulation, row, first) {
             *in_rows.entry(receiver).or_default() += row.count;
         }
     }

@@ -217,13 +217,13 @@ fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
             let places = row.place.expect("nobody walks")..;
             let step: Vec<_> =
                 places.take(row.events).filter_map(|place| feed.get(place)).collect();
-            let words = StepWords::of(&view, row, &step, room);
+            let words = StepWords::of(view.row_context(), row, &step, room);
             let reason = words.reason();
             let is_said = |event: &&ClusterEvent| {
                 let explained = view.simulation.explain(event);
                 let begin: String = explained.what.split(' ').take(1).collect();
                 if let Fact::Lost { from, why, .. } = event.fact {
-                    let to = receivers(&view, row, event).into_iter().collect();
+                    let to = receivers(view.simulation, row, event).into_iter().collect();
                     return reason.contains(&why.clause(from, to));
                 }
                 // For several servers, the reason begins with "they" or "their".
@@ -257,7 +257,7 @@ fn a_row_about_several_servers_has_no_singular_reason() {
             let Some(first) = row.place else { continue };
             let step: Vec<_> =
                 (first..first + row.events).filter_map(|place| feed.get(place)).collect();
-            let reason = StepWords::of(&view, row, &step, 90).reason();
+            let reason = StepWords::of(view.row_context(), row, &step, 90).reason();
             let is_of_one = reason.contains("because it ") || reason.contains("because its ");
             let is_of_message = OF_MESSAGES.iter().any(|begin| reason.contains(begin));
             // If the reasons differ, one server's reason is given with its name.

@@ -15,9 +15,9 @@ use crate::sim::cluster::{ClusterEvent, Fact, NodeView};
 use crate::sim::explain::facts::UncommittedReason;
 use crate::sim::explain::wording::OnCopy;
 use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::step_words::StepWords;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
-use crate::tui::view_model::step_words::StepWords;
 use crate::tui::view_model::store_keys::{Exclusion, Keys};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, shorten, words};
 
@@ -182,7 +182,7 @@ fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
     let step = if notable.is_empty() { routine } else { notable };
     let row = FeedRow::of_step(step.len());
     let on_copy = OnCopy { run: view.simulation, events: &events, copy: copy.view() };
-    let step_words = StepWords::new(view, &on_copy, &row, &step, u16::MAX, &[]);
+    let step_words = StepWords::new(view.row_context(), &on_copy, &row, &step, u16::MAX, &[]);
     sheet.text(format!("If it arrives now, {}", step_words.what)).text(step_words.reason());
 }
 

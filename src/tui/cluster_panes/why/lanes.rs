@@ -7,12 +7,12 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::mentions::sender;
 use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::step_words::receivers;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::SizeClass;
 use crate::tui::toolkit::pen::{Pen, cells};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
-use crate::tui::view_model::step_words::receivers;
 
 /// The column of the first lane.
 pub(super) const FIRST_COLUMN: u16 = 6;
@@ -115,7 +115,11 @@ impl Participants {
     fn of(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent]) -> Self {
         let first = step[0];
         if let Fact::Lost { from, .. } = first.fact {
-            return Self { sender: Some(from), actors: receivers(view, row, first), is_lost: true };
+            return Self {
+                sender: Some(from),
+                actors: receivers(view.simulation, row, first),
+                is_lost: true,
+            };
         }
         let feed = view.simulation.feed();
         let other_actors = row.others.iter().filter_map(|position| feed.get(*position)?.node);

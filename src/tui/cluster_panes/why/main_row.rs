@@ -6,15 +6,15 @@ use crate::raft::node::event::{CommitCause, CommitHold};
 use crate::session::milestones::{KeyEvent, KeyRank, Milestone};
 use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
+use crate::sim::explain::weight::is_deletion;
 use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::sim::explain::wording::{are_in_same_step, is_refusal};
 use crate::sim::play::statement::Instruction;
+use crate::tui::feed::caption::conclusion_words;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::state::Pane;
 use crate::tui::view_model::View;
-use crate::tui::view_model::caption::conclusion_words;
-use crate::tui::view_model::step_words::{events_of, is_deletion};
 use crate::tui::view_model::subject::{FrameSubject, SubjectMessage};
 use std::cmp::Reverse;
 
@@ -37,7 +37,7 @@ enum Rank {
 fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
     match event.fact {
         Fact::Node(Event::Leader { .. }) => Rank::NewLeader,
-        _ if is_deletion(view, event) => Rank::Deletion,
+        _ if is_deletion(view.simulation, event) => Rank::Deletion,
         Fact::Node(
             Event::Commit { by: CommitCause::Told { .. }, .. }
             | Event::CommitHeld { why: CommitHold::Minority { .. }, .. },
@@ -128,7 +128,7 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
 fn row_of_milestone<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>> {
     let milestone = view.current_milestone().filter(|_| view.listed_number().is_none())?;
     let main = milestone.main_event()?;
-    if let Some(words) = conclusion_words(view, main, &milestone.events) {
+    if let Some(words) = conclusion_words(view.simulation, main, &milestone.events) {
         let mut later = milestone.events.iter().skip_while(|it| !std::ptr::eq(**it, main));
         let next = later.find(|it| it.conclusion.is_none()).map(|it| it.event.id);
         return (*view.ui.causes.filter() == FeedFilter::Off).then_some(MainRow::Conclusion {
@@ -243,7 +243,7 @@ fn row_rank(view: &View<'_>, row: &FeedRow, key_events: &[&KeyEvent]) -> RowRank
     RowRank {
         is_alarm: row.alarm.is_some(),
         key_event: key_event_of(view, row, key_events).map(|it| Reverse(it.rank())),
-        any_event: events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
+        any_event: view.events_of(row).into_iter().map(|event| rank(view, event)).max(),
     }
 }
 
@@ -254,7 +254,7 @@ fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
     let mut next = None;
     let mut row_count = 0;
     for (index, row) in view.rows().iter().enumerate().skip(first_row).rev() {
-        let first = *events_of(view, row).first()?;
+        let first = *view.events_of(row).first()?;
         row_count += usize::from(!leaves_client(first));
         if row_count > STEP_ROWS_MAX || next.is_some_and(|next| !step.includes(first, next)) {
             break;

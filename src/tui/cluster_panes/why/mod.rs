@@ -9,22 +9,23 @@ mod main_row;
 
 use super::details;
 use crate::raft::ids::NodeId;
+use crate::raft::node::Event;
 use crate::session::Simulation;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::{Cause, EventId};
-use crate::sim::explain::weight::is_bookkeeping;
+use crate::sim::cluster::event::{Cause, EventId, Fact};
+use crate::sim::explain::weight::{is_bookkeeping, is_deletion};
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::tui::features::causes::state::Subject;
 use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::step_words::{CitedReason, StepWords};
 use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use crate::tui::toolkit::wrap::{wrap, wrap_hanging};
-use crate::tui::view_model::step_words::{CitedReason, StepWords, events_of, is_deletion};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use main_row::MainRow;
 use ratatui::buffer::Buffer;
@@ -212,7 +213,7 @@ impl<'a> WrappedRow<'a> {
     /// `None` if there is no such row, or its events are no longer in the feed.
     fn of(view: &'a View<'a>, index: usize, shows_reason: bool, area: Rect) -> Option<Self> {
         let row = view.rows().get(index)?;
-        let step = events_of(view, row);
+        let step = view.events_of(row);
         if step.is_empty() {
             return None;
         }
@@ -230,8 +231,16 @@ impl<'a> WrappedRow<'a> {
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
         let key_event =
             shows_reason.then(|| main_row::key_event_of(view, &row, &main_row::key_events(view)));
-        let step_words = StepWords::beside_now_pane(view, &row, &step, text_width)
-            .explaining(key_event.flatten());
+        let explained = explained_in_now_pane(view, &row, &step);
+        let step_words = StepWords::new(
+            view.row_context(),
+            view.simulation,
+            &row,
+            &step,
+            text_width,
+            &explained,
+        )
+        .explaining(key_event.flatten());
         let second_line = if shows_reason { step_words.second_line() } else { None };
         // A user who has moved the cursor to a row always gets its reason.
         let shows_requirements = view.shows().requirements || !view.ui.causes.follows_newest();
@@ -264,6 +273,30 @@ impl<'a> WrappedRow<'a> {
         let newest = self.row.step_positions().max().and_then(|it| view.simulation.feed().get(it));
         newest.is_some_and(|event| event.id >= first)
     }
+}
+
+/// The events of a row whose reason is in the Now pane's report on the last RPC. A row that stands for several servers
+/// keeps its reason, and so does every row once the user has moved the cursor.
+fn explained_in_now_pane(view: &View<'_>, row: &FeedRow, step: &[&ClusterEvent]) -> Vec<EventId> {
+    let Some(report) = view.stepped_rpc().filter(|_| view.ui.causes.follows_newest()) else {
+        return Vec::new();
+    };
+    let is_explained = |event: &&&ClusterEvent| {
+        let is_check = match event.fact {
+            Fact::Node(Event::VoteGranted { to, .. }) => Some(to) != event.node,
+            Fact::Node(
+                Event::AppendRefused { .. } | Event::VoteDenied { .. } | Event::Truncated { .. },
+            ) => true,
+            _ => false,
+        };
+        is_check && event.off.is_none() && report.events.iter().any(|it| it.id == event.id)
+    };
+    let events: Vec<_> = step.iter().filter(is_explained).map(|event| event.id).collect();
+    let is_shown = !events.is_empty()
+        && row.others.is_empty()
+        && report.delivered.is_some()
+        && view.shows_rpc_outcome();
+    if is_shown { events } else { Vec::new() }
 }
 
 /// Wraps a sentence and its reason. The sentence has priority if they do not both fit.
@@ -341,7 +374,7 @@ impl<'a> VisibleRows<'a> {
             Some(MainRow::Listed(cursor)) => {
                 // A routine event, such as a late vote, would only distract from the main row.
                 let is_notable = |index: &usize| {
-                    let step = events_of(view, &view.rows()[*index]);
+                    let step = view.events_of(&view.rows()[*index]);
                     *view.ui.causes.filter() != FeedFilter::Off
                         || !step.into_iter().all(is_bookkeeping)
                 };
@@ -410,7 +443,8 @@ impl<'a> RowFitter<'a> {
         }
         let has_cursor = Some(index) == self.cursor;
         let mut row = WrappedRow::of(self.view, index, has_cursor, self.area)?;
-        if self.explains_next_deletion && row.step.iter().any(|event| is_deletion(self.view, event))
+        if self.explains_next_deletion
+            && row.step.iter().any(|event| is_deletion(self.view.simulation, event))
         {
             self.explains_next_deletion = false;
             let shows_reason = true;
@@ -516,9 +550,12 @@ fn first_recent_event(view: &View<'_>) -> EventId {
 
 /// Whether a row contains this text, either as drawn or in the explanation of one of its events.
 pub(crate) fn has(view: &View<'_>, row: &FeedRow, text: &str) -> bool {
-    let step = events_of(view, row);
+    let step = view.events_of(row);
     if !step.is_empty()
-        && contains_ignoring_case(&StepWords::of(view, row, &step, u16::MAX).what, text)
+        && contains_ignoring_case(
+            &StepWords::of(view.row_context(), row, &step, u16::MAX).what,
+            text,
+        )
     {
         return true;
     }

@@ -10,12 +10,11 @@ use crate::session::simulation::OpenPlay;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
-use crate::sim::explain::weight::{is_bookkeeping, is_worth_showing};
+use crate::sim::explain::weight::{is_bookkeeping, is_deletion, is_worth_showing};
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
-use crate::tui::view_model::step_words::is_deletion;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 
 pub(crate) const PANE: PaneRow =
@@ -244,8 +243,9 @@ fn animation_text(view: &View<'_>) -> String {
         return "Watch what happens.".to_owned();
     };
     // A deletion is never the last event of its step, but always the main one.
-    let deletion =
-        view.simulation.newest_in_playback(|it| is_deletion(view, it) && it.cause == newest.cause);
+    let deletion = view
+        .simulation
+        .newest_in_playback(|it| is_deletion(view.simulation, it) && it.cause == newest.cause);
     let event = deletion.unwrap_or(newest);
     words::sentence(&view.simulation.explain_as(event, Wording::IN_FULL).sentence())
 }

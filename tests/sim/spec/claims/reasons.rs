@@ -15,7 +15,7 @@ use granary::node::Event;
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Envelope, Message, MessageKind};
-use granary::tui::view_model::step_words::words_of;
+use granary::tui::feed::step_words::StepWords;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
@@ -156,7 +156,9 @@ fn rpc_text(window: &mut TestWindow) -> String {
 /// The row of Why for an event, unless that row also stands for other deliveries.
 fn why_text(window: &TestWindow, event: &ClusterEvent) -> Option<String> {
     let view = window.app.view();
-    let words = words_of(&view, event.id)?;
+    let feed = view.simulation.feed();
+    let row = view.rows().iter().rfind(|row| row.has_event(feed, event.id))?;
+    let words = StepWords::for_caption(view.row_context(), row, &row.events_in(feed, None));
     let (subject, predicate) = words.what.split_once(' ')?;
     let is_one_server = subject == event.node?.to_string()
         && !predicate.starts_with("and ")

@@ -1,8 +1,10 @@
 //! Joins the events of a server's step into one sentence.
 
+use super::RowContext;
 use super::series::{describe_rejections, is_rejection_series};
 use crate::raft::node::Event;
 use crate::raft::text::join_with;
+use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::explain::weight::is_turning_point;
@@ -10,7 +12,6 @@ use crate::sim::explain::wording::{Circumstances, Description, ShortReason, desc
 use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::feed::recurrence::Extension;
 use crate::tui::feed::rows::FeedRow;
-use crate::tui::view_model::View;
 
 /// One part of a step.
 pub(super) struct Clause<'a> {
@@ -43,7 +44,7 @@ pub(super) enum Importance {
 }
 
 pub(super) fn step_clauses<'a>(
-    view: &View<'_>,
+    context: RowContext<'_>,
     run: &dyn Circumstances,
     row: &FeedRow,
     step: &[&'a ClusterEvent],
@@ -60,18 +61,19 @@ pub(super) fn step_clauses<'a>(
         let Description { explanation, detail, follow_up, refusal, is_deletion } =
             describe(event, run, row.wording());
         let is_common = |detail: &String| {
-            counterparts(view, row, index).all(|other| other.detail.as_ref() == Some(detail))
+            counterparts(context.simulation, row, index)
+                .all(|other| other.detail.as_ref() == Some(detail))
         };
         let detail = detail.filter(is_common);
-        let ending = detail.as_deref().or_else(|| first_use_citation(view, event));
+        let ending = detail.as_deref().or_else(|| first_use_citation(context.simulation, event));
         let with_ending =
             |phrase: &str| ending.map_or_else(|| phrase.to_owned(), |it| format!("{phrase} {it}"));
         let brief = with_ending(&explanation.brief);
         let text = match event.fact {
             Fact::Node(Event::AppendRefused { from, .. })
-                if is_rejection_series(view, row, event) =>
+                if is_rejection_series(context, row, event) =>
             {
-                describe_rejections(view, row, from, is_explained)
+                describe_rejections(context.simulation, row, from, is_explained)
             }
             // Another clause names the term already.
             Fact::Node(Event::VoteGranted { .. }) if adopts_term => brief.clone(),
@@ -116,13 +118,12 @@ pub(super) fn step_clauses<'a>(
 
 /// The wording of the event at `index` in the steps of the row's other servers.
 pub(super) fn counterparts(
-    view: &View<'_>,
+    simulation: &Simulation,
     row: &FeedRow,
     index: usize,
 ) -> impl Iterator<Item = Description> {
-    let events =
-        row.others.iter().filter_map(move |start| view.simulation.feed().get(start + index));
-    events.map(|event| describe(event, view.simulation, row.wording()))
+    let events = row.others.iter().filter_map(move |start| simulation.feed().get(start + index));
+    events.map(|event| describe(event, simulation, row.wording()))
 }
 
 /// Joins the clauses into one phrase, each refusal with its reason.
@@ -137,9 +138,9 @@ pub(super) fn join_clauses(clauses: &[Clause<'_>]) -> String {
 }
 
 /// The citation that follows the first use of a feature that Figure 2 lacks.
-fn first_use_citation(view: &View<'_>, event: &ClusterEvent) -> Option<&'static str> {
+fn first_use_citation(simulation: &Simulation, event: &ClusterEvent) -> Option<&'static str> {
     let extension = Extension::of(event)?;
-    let feed = view.simulation.feed();
+    let feed = simulation.feed();
     let mut events = (0..feed.len()).filter_map(|position| feed.get(position));
     let first_use = events.find(|it| Extension::of(it) == Some(extension))?;
     (first_use.id == event.id).then(|| extension.citation())

@@ -7,6 +7,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{AppendDenial, CampaignCause};
+use crate::session::Simulation;
 use crate::sim::check::ViolationKind;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
@@ -14,8 +15,6 @@ use crate::sim::cluster::event::{Fact, Outcome};
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::explain::wording::{explain_in, loss_reason, unanswered_reason};
 use crate::sim::explain::{Explanation, has_obvious_reason};
-use crate::tui::view_model::View;
-use crate::tui::view_model::log_check::describe_back_off;
 
 /// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
 /// is truncated.
@@ -61,7 +60,7 @@ impl<'a> StepWords<'a> {
             return Some(self.cited_reason());
         };
         let event = main.event;
-        if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
+        if let Some(deletion) = Deletion::by_event(self.context.simulation, event) {
             if main.is_explained {
                 let text = deletion.never_committed_clause();
                 return deletion.was_never_committed().then(|| CitedReason::plain(text));
@@ -81,33 +80,28 @@ impl<'a> StepWords<'a> {
                 why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
                 ..
             }) if self.row.others.is_empty()
-                && self.view.shows().explanations
-                && !has_changed_role(self.view, from, event) =>
+                && let Some(repairs) = self.context.repairs
+                && !has_changed_role(self.context.simulation, from, event) =>
             {
-                let follower = event.node?;
-                let next_try = self
-                    .view
-                    .repair_checks()
-                    .filter(|checks| checks.leader == from)
-                    .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
-                    .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
-                Some(cited(next_try))
+                repairs.next_attempt(from, event.node?, prev).map(cited)
             }
             _ if main.is_explained || has_obvious_reason(event) => None,
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
-            Fact::Node(Event::Leader { .. }) if were_all_rules_on(self.view, event) => {
+            Fact::Node(Event::Leader { .. })
+                if were_all_rules_on(self.context.simulation, event) =>
+            {
                 Some(CitedReason::citing(main.follow_up.clone()?, Some("§5.2")))
             }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
-            Fact::Written { .. } if were_all_rules_on(self.view, event) => {
+            Fact::Written { .. } if were_all_rules_on(self.context.simulation, event) => {
                 Some(main.follow_up.clone().map_or_else(|| self.cited_reason(), CitedReason::plain))
             }
             // The user already knows who pressed the key.
             Fact::Node(
                 Event::Campaign { why: CampaignCause::Asked, .. }
                 | Event::Precampaign { why: CampaignCause::Asked, .. },
-            ) if self.view.simulation.is_caused_by_user(event) => None,
+            ) if self.context.simulation.is_caused_by_user(event) => None,
             _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
@@ -139,10 +133,11 @@ impl<'a> StepWords<'a> {
 
     /// One of the row's servers whose writes wait for a disk that does not sync.
     fn server_with_stalled_disk(&self) -> Option<NodeId> {
-        let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
+        let others =
+            self.row.others.iter().filter_map(|it| self.context.simulation.feed().get(*it));
         std::iter::once(self.first).chain(others).find_map(|event| {
             let Fact::Written { save, .. } = event.fact else { return None };
-            let node = self.view.cluster.node(event.node?)?;
+            let node = self.context.simulation.view().node(event.node?)?;
             (!node.syncs() && node.is_save_pending(save)).then(|| node.id())
         })
     }
@@ -165,7 +160,7 @@ impl<'a> StepWords<'a> {
 
     /// Whether a clause has the same reason on all of the row's servers.
     fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
-        counterparts(self.view, self.row, clause.index)
+        counterparts(self.context.simulation, self.row, clause.index)
             .all(|other| other.explanation.because == clause.explanation.because)
     }
 
@@ -175,9 +170,9 @@ impl<'a> StepWords<'a> {
     }
 
     fn cited_reason(&self) -> CitedReason {
-        let Self { view, row, first, .. } = *self;
+        let Self { context, row, first, .. } = *self;
         if let Some(invariant) = row.alarm {
-            let mut violations = view.simulation.violations().iter();
+            let mut violations = context.simulation.violations().iter();
             let violation = violations
                 .find(|violation| violation.event == first.id && violation.invariant == invariant);
             let text = violation.map(|violation| format!("because {violation}"));
@@ -189,10 +184,13 @@ impl<'a> StepWords<'a> {
             };
         }
         if let Fact::Lost { .. } = first.fact {
-            let to = receivers(view, row, first).into_iter().collect();
+            let to = receivers(context.simulation, row, first).into_iter().collect();
             let because = loss_reason(first, self.run, to);
-            let note =
-                if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
+            let note = if hides_retries(context.simulation, first) {
+                "; lost retries are not listed"
+            } else {
+                ""
+            };
             return CitedReason::plain(format!("because {because}{note}"));
         }
         if let Fact::Answered { outcome: Outcome::Unknown(why), .. } = first.fact
@@ -218,7 +216,7 @@ impl<'a> StepWords<'a> {
         // An answer to a client is a consequence of the main clause, so the same reason covers both.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
-            let form = view.simulation.form_of_user_reason(main.event);
+            let form = context.simulation.form_of_user_reason(main.event);
             return CitedReason { text: explanation.reason(), section, states_requirement, form };
         }
         // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
@@ -233,14 +231,14 @@ impl<'a> StepWords<'a> {
 }
 
 /// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
-fn has_changed_role(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> bool {
-    let changes = view.simulation.feed().timeline().role_changes();
+fn has_changed_role(simulation: &Simulation, server: NodeId, event: &ClusterEvent) -> bool {
+    let changes = simulation.feed().timeline().role_changes();
     changes.take_while(|change| change.is_after(event.id)).any(|change| change.server == server)
 }
 
 /// Whether all rules were on at an event, and have been ever since.
-fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
-    let mut later = view.simulation.feed().newest_first().take_while(|later| later.id > event.id);
-    view.cluster.rules().all_hold()
+fn were_all_rules_on(simulation: &Simulation, event: &ClusterEvent) -> bool {
+    let mut later = simulation.feed().newest_first().take_while(|later| later.id > event.id);
+    simulation.view().rules().all_hold()
         && !later.any(|later| matches!(later.fact, Fact::RuleSet { .. }))
 }
