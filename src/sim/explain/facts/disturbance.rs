@@ -25,7 +25,8 @@ pub(crate) enum Disturbance {
     Irregular,
 }
 
-/// Settings with which a candidate's timer can run out before its votes arrive. Displays as a clause.
+/// Settings with which a candidate's timer can run out before its votes arrive. Displays as a clause that lacks its
+/// first word, "a", so that it can also begin a sentence.
 #[derive(Clone, Copy)]
 pub(crate) struct SlowRoundTrip {
     delay_max: u64,
@@ -50,7 +51,7 @@ impl SlowRoundTrip {
 impl fmt::Display for SlowRoundTrip {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ticks = self.ticks();
-        write!(f, "a round trip (up to {ticks} ticks) can take longer than the election timeout ")?;
+        write!(f, "round trip (up to {ticks} ticks) can take longer than the election timeout ")?;
         match self.timeouts {
             (shortest, longest) if shortest == longest => write!(f, "({shortest})"),
             (shortest, longest) => write!(f, "({shortest}-{longest})"),

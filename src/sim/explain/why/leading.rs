@@ -94,7 +94,7 @@ pub(super) fn add_slow_round_trip(cx: &AnswerContext<'_>, answer: &mut Answer) {
     {
         let [faster, longer] = round_trip.remedies();
         answer.add_reason(format!(
-            "{round_trip}, so a candidate may give up before its votes arrive; to change that, use `{faster}` or `{longer}`"
+            "a {round_trip}, so a candidate may give up before its votes arrive; to change that, use `{faster}` or `{longer}`"
         ));
     }
 }

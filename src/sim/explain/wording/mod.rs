@@ -3,6 +3,7 @@
 //! Only [`describe`] words a single event. Callers may choose among its forms and join them, but never correct
 //! them. What can be said from the event alone is next to its declaration, in [`crate::raft::node::event`] and
 //! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
+//! [`situation`] and [`conclusions`] word the state of the whole cluster instead.
 
 mod circumstances;
 pub(crate) mod client_texts;
@@ -12,6 +13,7 @@ pub(crate) mod names;
 pub(crate) mod processes;
 mod refusals;
 pub(crate) mod removed;
+pub(crate) mod situation;
 
 use super::Explanation;
 use crate::raft::ids::{NodeSet, Term};

@@ -6,7 +6,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, Members, Payload, RaftLog};
-use crate::raft::node::{ChangeKind, MemberChange};
+use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with, short};
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Request;
@@ -192,4 +192,13 @@ pub(crate) fn name_commands(
         names.push(format!("{unnamed_count} more"));
     }
     Some(join_with("and", names))
+}
+
+/// The singular and the plural of what a server collects: votes or pre-votes.
+pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
+    if node.role() == Some(Role::PreCandidate) {
+        ("pre-vote", "pre-votes")
+    } else {
+        ("vote", "votes")
+    }
 }

@@ -1,17 +1,17 @@
 //! The Now pane summarises what the cluster is doing, and suggests keys to press. The Why pane below it lists single
 //! events.
 //!
-//! [`crate::sim::explain::facts::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the
-//! keys. If a server has just deleted entries, the pane reports that instead. While the user steps, [`rpc`] fills the
-//! pane.
+//! [`crate::sim::explain::facts::situation`] determines the situation, [`crate::sim::explain::wording::situation`]
+//! describes it, and [`offers`] chooses the keys. If a server has just deleted entries, the pane reports that instead.
+//! While the user steps, [`rpc`] fills the pane.
 
 pub(crate) mod offers;
 pub(super) mod rpc;
-mod sentences;
 
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::situation::Situation;
 use crate::sim::explain::wording::names::Naming;
+use crate::sim::explain::wording::situation::{self, SituationContext};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{Pane, SERVERS_MAX};
@@ -54,6 +54,16 @@ fn situation<'a>(view: &View<'a>) -> Situation<'a> {
     view.facts.situation(view.topics(), view.split_vote())
 }
 
+fn sentences(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
+    let context = SituationContext {
+        facts: &view.facts,
+        run: view.simulation,
+        committed: view.committed(),
+        faults: &|| view.shown_faults(),
+    };
+    situation::sentences(&context, situation, naming)
+}
+
 /// The sentences about a failed election or conflicting logs, for the presenter view, which has no Now pane.
 pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
     match situation(view) {
@@ -62,7 +72,7 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
         | Situation::Diverged(_))
             if is_wanted(view) =>
         {
-            sentences::of(view, situation, Naming::Commands)
+            sentences(view, situation, Naming::Commands)
         }
         _ => Vec::new(),
     }
@@ -112,7 +122,7 @@ fn fitting_sentences<'a>(view: &View<'a>, situation: Situation<'a>, area: Rect) 
     let plain = || view.facts.disturbed(Disturbance::Irregular);
     fitting(all_sentences(view, situation, Naming::Commands, area))
         .or_else(|| fitting(all_sentences(view, situation, Naming::Indexes, area)))
-        .or_else(|| fitting(sentences::of(view, plain(), Naming::Indexes)))
+        .or_else(|| fitting(sentences(view, plain(), Naming::Indexes)))
         .unwrap_or_default()
 }
 
@@ -125,7 +135,7 @@ fn all_sentences<'a>(
     area: Rect,
 ) -> Vec<String> {
     let mut deletion = view.deletion_sentences_by(naming);
-    let current = sentences::of(view, situation, naming);
+    let current = sentences(view, situation, naming);
     let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_));
     if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
         return deletion;

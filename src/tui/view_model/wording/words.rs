@@ -29,7 +29,7 @@ use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
-pub(crate) use crate::sim::explain::wording::names::{as_noun, clipped, payload_in_brief};
+pub(crate) use crate::sim::explain::wording::names::{clipped, payload_in_brief, vote_nouns};
 
 /// The most columns of a request in a list.
 pub(crate) const REQUEST_WIDTH_MAX: u16 = 80;
@@ -84,15 +84,6 @@ pub(crate) fn request_in_brief(view: &View<'_>, request: &Request, width: u16) -
     match request.as_command() {
         Some(command) => shorten::command(view, command, width),
         None => request_with(request, &|key| shorten::text(view, key, key_width)),
-    }
-}
-
-/// The singular and the plural of what a server collects: votes or pre-votes.
-pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
-    if node.role() == Some(Role::PreCandidate) {
-        ("pre-vote", "pre-votes")
-    } else {
-        ("vote", "votes")
     }
 }
 

@@ -1,7 +1,8 @@
 //! Summarises what the cluster as a whole is doing, from its current state alone.
 //!
-//! Outside [standard Raft](Facts::is_standard_raft), the summaries lack some predictions. The window turns them into
-//! sentences, which `tests/sim/spec/claims/now.rs` checks on random runs.
+//! Outside [standard Raft](Facts::is_standard_raft), the summaries lack some predictions.
+//! [`crate::sim::explain::wording::situation`] turns them into sentences, which
+//! `tests/sim/spec/claims/now.rs` checks on random runs.
 //!
 //! [`replication`] has the situations with a leader, and [`elections`] those without one.
 

@@ -1,25 +1,41 @@
-//! The sentences of the Now pane. Later sentences are left out if there is no room, so none may depend on a later one.
+//! Puts a [`Situation`] into words.
+//!
+//! Later sentences are left out if there is no room, so none may depend on a later one.
 
+use super::Circumstances;
+use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
+use super::removed::describe_suffix;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, Payload};
-use crate::raft::node::event::words::joined;
+use crate::raft::node::event::words::{count, entries, joined};
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::facts::Facts;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
-use crate::sim::explain::facts::links::{LinkFault, as_one_way, has_filtered_link};
+use crate::sim::explain::facts::links::{FaultyLink, LinkFault, as_one_way, has_filtered_link};
 use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
-use crate::sim::explain::wording::names::{Naming, distinct_in_brief};
-use crate::sim::explain::wording::removed::describe_suffix;
-use crate::tui::view_model::View;
-use crate::tui::view_model::words::{as_noun, count, entries, sentence, vote_nouns};
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
-pub(super) fn of(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
-    let mut sentences = describe_situation(view, situation, naming);
-    let leaders = view.facts.servers_where(|node| node.role() == Some(Role::Leader));
+/// What the sentences depend on, besides the situation.
+pub(crate) struct SituationContext<'a> {
+    pub(crate) facts: &'a Facts<'a>,
+    pub(crate) run: &'a dyn Circumstances,
+    /// The highest committed index that the reader may know of.
+    pub(crate) committed: Index,
+    /// Lists the faulty links that the reader may know of. Few situations need them.
+    pub(crate) faults: &'a dyn Fn() -> Vec<FaultyLink>,
+}
+
+pub(crate) fn sentences(
+    context: &SituationContext<'_>,
+    situation: Situation<'_>,
+    naming: Naming,
+) -> Vec<String> {
+    let mut sentences = describe_situation(context, situation, naming);
+    let leaders = context.facts.servers_where(|node| node.role() == Some(Role::Leader));
     let is_named = |id: NodeId| {
         let name = id.to_string();
         sentences
@@ -39,16 +55,20 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> V
     sentences
 }
 
-fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
+fn describe_situation(
+    context: &SituationContext<'_>,
+    situation: Situation<'_>,
+    naming: Naming,
+) -> Vec<String> {
     match situation {
         Situation::Disturbed { disturbance, reached } => {
-            let stall = if view.facts.is_standard_raft() { view.facts.stall() } else { None };
+            let stall = if context.facts.is_standard_raft() { context.facts.stall() } else { None };
             stall
-                .and_then(|stall| describe_stall(view, stall))
-                .unwrap_or_else(|| describe_disturbed(view, disturbance, reached))
+                .and_then(|stall| describe_stall(context, stall))
+                .unwrap_or_else(|| describe_disturbed(context, disturbance, reached))
         }
         Situation::NoMajority { largest } => vec![
-            describe_largest_group(view, largest),
+            describe_largest_group(context, largest),
             "Without a majority, a new write cannot be committed.".to_owned(),
         ],
         Situation::Conflict { leader, follower, entry, is_searching } => {
@@ -57,7 +77,7 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming)
             } else {
                 format!("The leader, {leader}, has a different log.")
             };
-            describe_conflict(view, follower, entry.index, naming)
+            describe_conflict(context, follower, entry.index, naming)
                 .into_iter()
                 .chain([repair])
                 .collect()
@@ -87,21 +107,21 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming)
         ],
         Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
             yields_to_any_message,
-            describe_outdated(view, leader, higher_term),
+            describe_outdated(context, leader, higher_term),
             "It steps down as soon as it hears of that term.",
         ),
         Situation::Write { reached, entry } => {
-            let write = entry.map_or("each write".to_owned(), |it| name_write(view, it, naming));
+            let write = entry.map_or("each write".to_owned(), |it| name_write(context, it, naming));
             vec![
                 format!("{} copies {write} to the others.", reached.server()),
                 commit_rule(reached),
             ]
         }
         Situation::Copied { reached, entry, holders } => {
-            describe_copied(reached, &name_write(view, entry, naming), holders)
+            describe_copied(reached, &name_write(context, entry, naming), holders)
         }
         Situation::MinorityLeader { reached, successor, .. } => {
-            describe_minority_leader(view, reached, successor)
+            describe_minority_leader(context, reached, successor)
         }
         Situation::NoLeader { are_timers_undisturbed, .. } => one_or_two_sentences(
             are_timers_undisturbed,
@@ -112,18 +132,18 @@ fn describe_situation(view: &View<'_>, situation: Situation<'_>, naming: Naming)
             format!("{} leads, and reaches {reached}: a majority.", reached.server()),
             format!("{} cannot reach a majority while cut off.", joined(minority)),
         ],
-        Situation::OldEntries { leader } => describe_old_entries(view, leader),
+        Situation::OldEntries { leader } => describe_old_entries(context, leader),
         Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
         Situation::Diverged(divergence) => describe_divergence(divergence),
         Situation::Led { leader, reached, news, has_timers } => {
-            describe_led(view, leader, reached, news, has_timers, naming)
+            describe_led(context, leader, reached, news, has_timers, naming)
         }
     }
 }
 
-fn name_write(view: &View<'_>, entry: Entry<'_>, naming: Naming) -> String {
+fn name_write(context: &SituationContext<'_>, entry: Entry<'_>, naming: Naming) -> String {
     match naming {
-        Naming::Commands => as_noun(distinct_in_brief(view.simulation, None, entry.payload)),
+        Naming::Commands => as_noun(distinct_in_brief(context.run, None, entry.payload)),
         Naming::Indexes => format!("#{}", entry.index),
     }
 }
@@ -137,28 +157,28 @@ fn describe_defeat(candidates: NodeSet, term: Term, absent: NodeSet) -> String {
     }
 }
 
-fn describe_outdated(view: &View<'_>, leader: NodeId, higher_term: Term) -> String {
-    let mut leaders = view.cluster.nodes().filter(|node| node.role() == Some(Role::Leader));
+fn describe_outdated(context: &SituationContext<'_>, leader: NodeId, higher_term: Term) -> String {
+    let mut leaders = context.facts.view.nodes().filter(|node| node.role() == Some(Role::Leader));
     match leaders.find(|node| node.hard_state().term == higher_term) {
         Some(successor) => describe_two_leaders(successor, leader),
-        None if is_stale_leader(view, leader) => {
+        None if is_stale_leader(context, leader) => {
             format!("{leader} is a stale leader: term {higher_term} has begun.")
         }
         None => format!("{leader} still acts as leader, but term {higher_term} has begun."),
     }
 }
 
-fn is_stale_leader(view: &View<'_>, leader: NodeId) -> bool {
-    view.cluster.node(leader).is_some_and(|node| view.facts.is_stale_leader(node))
+fn is_stale_leader(context: &SituationContext<'_>, leader: NodeId) -> bool {
+    context.facts.view.node(leader).is_some_and(|node| context.facts.is_stale_leader(node))
 }
 
 fn describe_minority_leader(
-    view: &View<'_>,
+    context: &SituationContext<'_>,
     reached: Tally,
     successor: Option<NodeView<'_>>,
 ) -> Vec<String> {
     let leader = reached.server();
-    let is_stale = is_stale_leader(view, leader);
+    let is_stale = is_stale_leader(context, leader);
     if let Some(successor) = successor.filter(|_| is_stale) {
         return vec![
             describe_two_leaders(successor, leader),
@@ -179,7 +199,7 @@ fn describe_two_leaders(successor: NodeView<'_>, old_leader: NodeId) -> String {
 }
 
 fn describe_led(
-    view: &View<'_>,
+    context: &SituationContext<'_>,
     leader: NodeView<'_>,
     reached: Tally,
     news: LeaderNews<'_>,
@@ -190,7 +210,7 @@ fn describe_led(
     let mut sentences = vec![match news {
         LeaderNews::Won(votes) => format!("{id} won with a majority, {votes} votes."),
         LeaderNews::Committed { entry, is_known_to_some } => {
-            return describe_commit(view, id, entry, is_known_to_some, naming);
+            return describe_commit(context, id, entry, is_known_to_some, naming);
         }
         LeaderNews::Agreed => format!("{id} leads term {term}, and all servers agree."),
         LeaderNews::Idle => format!("{id} leads term {term}."),
@@ -205,7 +225,7 @@ fn describe_led(
 }
 
 fn describe_commit(
-    view: &View<'_>,
+    context: &SituationContext<'_>,
     leader: NodeId,
     entry: Entry<'_>,
     is_known_to_some: bool,
@@ -213,10 +233,10 @@ fn describe_commit(
 ) -> Vec<String> {
     let name = match entry.payload {
         Payload::Noop => "its no-op".to_owned(),
-        _ if view.cluster.setup().has_placeholder_command(entry) => {
-            name_write(view, entry, Naming::Indexes)
+        _ if context.facts.view.setup().has_placeholder_command(entry) => {
+            name_write(context, entry, Naming::Indexes)
         }
-        Payload::Command(_) => name_write(view, entry, naming),
+        Payload::Command(_) => name_write(context, entry, naming),
     };
     let followers = if is_known_to_some {
         "Not all followers know yet."
@@ -251,14 +271,14 @@ fn one_or_two_sentences(includes_second: bool, first: String, second: &str) -> V
 
 /// The sentence about a follower's entries from `first` on, which conflict with the committed ones.
 fn describe_conflict(
-    view: &View<'_>,
+    context: &SituationContext<'_>,
     follower: NodeId,
     first: Index,
     naming: Naming,
 ) -> Option<String> {
-    let log = view.cluster.node(follower)?.log();
+    let log = context.facts.view.node(follower)?.log();
     let entries = match naming {
-        Naming::Commands => describe_suffix(view.simulation, log, first),
+        Naming::Commands => describe_suffix(context.run, log, first),
         Naming::Indexes => entries(first, log.last_index()),
     };
     let verb = if first == log.last_index() { "was" } else { "were" };
@@ -270,16 +290,16 @@ fn describe_copied(reached: Tally, write: &str, holders: NodeSet) -> Vec<String>
     vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
 }
 
-fn describe_old_entries(view: &View<'_>, leader: NodeView<'_>) -> Vec<String> {
+fn describe_old_entries(context: &SituationContext<'_>, leader: NodeView<'_>) -> Vec<String> {
     let id = leader.id();
     let last = leader.log().last_index();
-    if view.committed() >= last {
+    if context.committed >= last {
         return vec![
             format!("{id} leads, but does not know that #{last} is committed."),
             "It finds out by committing a new write.".to_owned(),
         ];
     }
-    let old_entries = entries(view.committed().next(), last);
+    let old_entries = entries(context.committed.next(), last);
     vec![
         format!("{id} leads, but cannot commit {old_entries} from before its term."),
         "That has to wait for a new write.".to_owned(),
@@ -303,9 +323,12 @@ fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
 }
 
 /// Describes a stalled election with its first voter as the example.
-fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option<Vec<String>> {
+fn describe_stall(
+    context: &SituationContext<'_>,
+    Stall { candidate, voters }: Stall,
+) -> Option<Vec<String>> {
     let voter = voters.iter().next()?;
-    let obstacle = if view.cluster.node(voter)?.syncs() {
+    let obstacle = if context.facts.view.node(voter)?.syncs() {
         format!("{voter}'s vote does not reach {candidate}")
     } else {
         format!("{voter}'s disk does not sync")
@@ -318,21 +341,23 @@ fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option
 }
 
 fn describe_disturbed(
-    view: &View<'_>,
+    context: &SituationContext<'_>,
     disturbance: Disturbance,
     reached: Option<Tally>,
 ) -> Vec<String> {
     let leader = match reached {
         None => Some("There is no leader.".to_owned()),
         // A paused leader does nothing.
-        Some(reached) if view.cluster.node(reached.server()).is_some_and(NodeView::is_paused) => {
+        Some(reached)
+            if context.facts.view.node(reached.server()).is_some_and(NodeView::is_paused) =>
+        {
             None
         }
         // With a rule off, changed members or a link that passes only some messages, the count could mislead.
         Some(reached)
-            if !view.facts.has_standard_quorum()
+            if !context.facts.has_standard_quorum()
                 || reached.counted().is_empty()
-                || has_filtered_link(view.cluster, reached.server()) =>
+                || has_filtered_link(context.facts.view, reached.server()) =>
         {
             Some(format!("{} acts as leader.", reached.server()))
         }
@@ -340,31 +365,32 @@ fn describe_disturbed(
             let id = reached.server();
             Some(format!(
                 "{id} acts as leader, and {}.",
-                view.facts.reach.direction(id).phrase(reached)
+                context.facts.reach.direction(id).phrase(reached)
             ))
         }
     };
     let fault = match disturbance {
         Disturbance::Irregular => {
-            let candidates = view.cluster.nodes().filter(|it| it.role() == Some(Role::Candidate));
+            let candidates =
+                context.facts.view.nodes().filter(|it| it.role() == Some(Role::Candidate));
             let candidacies = candidates
                 .map(|it| format!("{} is a candidate in term {}.", it.id(), it.hard_state().term));
-            let transfers = view.cluster.nodes().filter_map(|it| {
+            let transfers = context.facts.view.nodes().filter_map(|it| {
                 let to = it.raft()?.transferring()?.to;
                 Some(format!("{} is handing its leadership to {to}.", it.id()))
             });
             let leader = leader.or(reached.map(|it| format!("{} is paused.", it.server())));
             return transfers.chain(leader).chain(candidacies).collect();
         }
-        Disturbance::SlowRoundTrip(round_trip) => sentence(&round_trip.to_string()),
+        Disturbance::SlowRoundTrip(round_trip) => format!("A {round_trip}."),
         Disturbance::Paused(id) => format!("{id} is paused."),
         Disturbance::StoppedDisk(id) => format!("{id}'s disk does not sync."),
         Disturbance::ClockRate(id) => format!("{id}'s clock does not run at the normal rate."),
         Disturbance::ScheduledCrash(id) => format!("{id} is set to crash."),
         Disturbance::FixedTimeout(id) => format!("{id} has a fixed election timeout."),
-        Disturbance::UnreliableNetwork => describe_one_way_fault(view)
+        Disturbance::UnreliableNetwork => describe_one_way_fault(context)
             .unwrap_or_else(|| "The network may hold back or lose messages.".to_owned()),
-        Disturbance::PartialCut => describe_one_way_fault(view)
+        Disturbance::PartialCut => describe_one_way_fault(context)
             .unwrap_or_else(|| "Some links are cut, but it is not a clean split.".to_owned()),
         Disturbance::ShortTimeout => {
             "The election timeout leaves little time for a heartbeat and its reply.".to_owned()
@@ -374,8 +400,8 @@ fn describe_disturbed(
 }
 
 /// `New messages to s1 are lost.` Returns `None` unless that covers all faulty links.
-fn describe_one_way_fault(view: &View<'_>) -> Option<String> {
-    let (fault, link) = as_one_way(&view.shown_faults(), view.cluster.node_count())?;
+fn describe_one_way_fault(context: &SituationContext<'_>) -> Option<String> {
+    let (fault, link) = as_one_way(&(context.faults)(), context.facts.view.node_count())?;
     let from = link.from.map(|from| format!(" from {from}")).unwrap_or_default();
     let to = link.to.map(|to| format!(" to {to}")).unwrap_or_default();
     let fate = if fault == LinkFault::Hold { "held" } else { "lost" };
@@ -408,8 +434,8 @@ fn commit_rule(voters: Tally) -> String {
     format!("It commits the entry once it knows that {} have it.", majority_text(voters))
 }
 
-fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
-    let is_everyone = largest.counted() == view.facts.servers_where(NodeView::is_up);
+fn describe_largest_group(context: &SituationContext<'_>, largest: Tally) -> String {
+    let is_everyone = largest.counted() == context.facts.servers_where(NodeView::is_up);
     match largest.counted().len() {
         0 => "All servers are down.".to_owned(),
         1 if is_everyone => format!("Only {largest} servers is up."),
