@@ -3,9 +3,9 @@
 //! A routine row is kept only while it is the newest row, so that every step shows something. A series of rejections is
 //! shown as one row, at the position of the newest rejection.
 
+use super::merging::is_same_rejection;
 use super::recurrence::Extension;
-use super::rows::{FeedEvents, FeedRow, leaves_client};
-use crate::raft::node::Event;
+use super::rows::{FeedEvents, FeedRow, is_rejection, leaves_client};
 use crate::raft::node::event::words::Wording;
 use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
@@ -97,25 +97,6 @@ fn last_position(row: &FeedRow) -> usize {
         Some(step_start) => row.newest.max(step_start + row.events - 1),
         None => row.newest,
     }
-}
-
-pub(crate) fn is_rejection(event: &ClusterEvent) -> bool {
-    matches!(event.fact, Fact::Node(Event::AppendRefused { .. }))
-}
-
-/// Whether two servers rejected the same append in the same tick, equally often and for the same reason.
-fn is_same_rejection(row: &FeedRow, next_row: &FeedRow, events: &FeedEvents<'_>) -> bool {
-    let Some(event) = row.step_events(events).next() else { return false };
-    let Some(next) = next_row.step_events(events).next() else { return false };
-    is_rejection(event)
-        && event.tick == next.tick
-        && event.fact == next.fact
-        && event.off == next.off
-        && event.node != next.node
-        && row.count == next_row.count
-        && row.alarm.is_none()
-        && next_row.alarm.is_none()
-        && !row.has_other_server(next.node, events)
 }
 
 /// The feed positions at which other servers began the same write just before this one, in the same tick.

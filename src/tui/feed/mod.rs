@@ -1,17 +1,21 @@
-//! Turns the session's events into the rows of the Why pane: decides which are shown, and which share a row. Nothing
-//! here draws.
+//! Turns the session's events into the rows of the Why pane and the captions of milestones, and words them. Nothing
+//! here draws, or knows the window's state.
 //!
-//! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out, and [`round`] makes the rows of a caption. The
-//! other files each read one kind of fact from the events. A row's sentence is in
-//! [`step_words`].
+//! - Begin with [`rows`], which defines a row. [`merging`] has the rules by which events share one.
+//! - [`grouping`] makes the rows of the Why pane, and [`filter`] and [`digest`] decide what it leaves out.
+//! - [`round`] makes the rows of a [`caption`].
+//! - [`step_words`] gives a row its sentence and its reason.
+//! - The other files each read one kind of fact from the events.
 
 pub(crate) mod caption;
-pub(crate) mod digest;
+mod digest;
 pub(crate) mod filter;
-pub(crate) mod recurrence;
+pub(crate) mod grouping;
+mod merging;
+mod recurrence;
 pub(crate) mod refusals;
-pub(crate) mod rejections;
-pub(crate) mod round;
+mod rejections;
+mod round;
 pub mod rows;
 pub mod step_words;
 pub(crate) mod transition;

@@ -1,8 +1,9 @@
 //! Divides a milestone's events into the sentences of its caption, in the order in which they happened.
 //!
-//! Servers that did the same share a sentence, but only if that changes the order of no server's own events.
+//! Events share a sentence as [`super::merging`] allows. A round is complete when it is worded, so either of two steps
+//! may move to the other. In the Why pane, only the newer one moves.
 
-use super::digest::is_rejection;
+use super::merging::{concerned_server, is_same_loss};
 use super::rows::{FeedEvents, FeedRow};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::session::Simulation;
@@ -23,10 +24,9 @@ pub(crate) struct Passage<'a> {
 impl Passage<'_> {
     /// The servers that act or lose a message. `None` if the passage concerns the whole cluster.
     fn servers(&self) -> Option<NodeSet> {
-        let server = |it: &&KeyEvent| match it.event.fact {
-            _ if it.conclusion.is_some() => it.conflict().map(|conflict| conflict.leader),
-            Fact::Lost { to, .. } => Some(to),
-            _ => it.event.node,
+        let server = |it: &&KeyEvent| match it.conclusion {
+            Some(_) => it.conflict().map(|conflict| conflict.leader),
+            None => concerned_server(&it.event),
         };
         self.events.iter().map(server).collect::<Option<Vec<NodeId>>>().map(NodeSet::from_iter)
     }
@@ -36,13 +36,10 @@ impl Passage<'_> {
         self.servers().zip(other.servers()).is_none_or(|(a, b)| !a.intersection(b).is_empty())
     }
 
-    /// Whether both report lost messages that differ at most in their receivers.
     fn is_same_loss(&self, other: &Self) -> bool {
-        let loss = |it: &Self| match it.events[0].event.fact {
-            Fact::Lost { from, kind, why, .. } if it.row.is_some() => Some((from, kind, why)),
-            _ => None,
-        };
-        loss(self).is_some() && loss(self) == loss(other)
+        self.row.is_some()
+            && other.row.is_some()
+            && is_same_loss(&self.events[0].event, &other.events[0].event)
     }
 
     /// Whether both would be the same sentence, but about different servers.
@@ -51,9 +48,8 @@ impl Passage<'_> {
             let conflicts = self.events[0].conflict().zip(other.events[0].conflict());
             return conflicts.is_some_and(|(a, b)| a.is_like(b));
         };
-        let can_merge = other_row.can_merge(feed) || is_rejection(&other.events[0].event);
         let is_same = (self.is_same_loss(other) && row.count == other_row.count)
-            || (can_merge && row.is_same_step(other_row, feed));
+            || (other_row.can_merge(feed) && row.is_same_step(other_row, feed));
         is_same
             && !self.shares_server_with(other)
             && !self.events[0].is_alarm
@@ -118,9 +114,8 @@ fn steps<'a>(
             && !stands_alone(event)
             && row.can_absorb(position, feed)
         {
+            row.absorb_next();
             events.push(event);
-            row.events += 1;
-            row.newest = position;
         } else {
             steps.push(step);
         }
@@ -130,7 +125,7 @@ fn steps<'a>(
             .filter(|it| event.is_alarm && it.event == event.event.id);
         steps.extend(violations.map(|violation| Passage {
             events: vec![event],
-            row: Some(FeedRow { alarm: Some(violation.invariant), ..FeedRow::at(position) }),
+            row: Some(FeedRow::of_alarm(position, violation.invariant)),
         }));
     }
     steps

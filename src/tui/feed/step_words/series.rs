@@ -11,9 +11,8 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::wording::Circumstances;
 use crate::sim::explain::wording::names::request_name;
-use crate::tui::feed::digest::is_rejection;
 use crate::tui::feed::rejections::{RejectionCount, count_rejections};
-use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::rows::{FeedRow, is_rejection};
 
 /// The most unanswered requests that a row lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;
