@@ -14,7 +14,7 @@ use granary::session::saved::journal::whole_text;
 use granary::session::{
     At, CHALLENGES, LESSONS, LessonProgress, OpenPlay, ShippedPlay, Simulation, all_shipped,
 };
-use granary::tui::app::handlers::export::ExportError;
+use granary::tui::features::saving::ExportError;
 use granary::tui::frontends::window::{Device, Window};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key, KeyCode, name};

@@ -20,16 +20,18 @@ use crate::raft::node::event::AppendDenial;
 use crate::sim::cluster::action::{Action, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest};
+use crate::sim::explain::weight::Class;
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::Run;
 use rounds::{FinishedStep, Round};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use term_rise::{TermChanges, TermRise};
 use thiserror::Error;
 
-/// Why an event matters, the most important first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+/// Why an event matters.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Kind {
     /// Something that the user, a play or chaos did.
     Action,
@@ -52,6 +54,26 @@ pub(crate) enum Kind {
     AlreadyVoted,
     Other,
     Rest,
+}
+
+impl Kind {
+    fn class(self) -> Class {
+        match self {
+            Self::Action => Class::Action,
+            Self::Deletion => Class::Deletion,
+            Self::Win => Class::Win,
+            Self::StepDown => Class::StepDown,
+            Self::Conflict | Self::Rejection => Class::Rejection,
+            Self::Commit => Class::Commit,
+            Self::CatchUp => Class::Progress,
+            Self::SplitVote | Self::Election => Class::Election,
+            Self::NewTerm => Class::NewTerm,
+            // The vote that came first is a key event too, so this refusal is no surprise.
+            Self::AlreadyVoted => Class::Answer,
+            Self::Other => Class::Other,
+            Self::Rest => Class::Routine,
+        }
+    }
 }
 
 /// An event that matters.
@@ -77,12 +99,13 @@ impl Dated for KeyEvent {
 }
 
 /// Orders key events, the most important first.
-pub(crate) type KeyRank = (bool, Kind, bool);
+pub(crate) type KeyRank = (bool, Reverse<Class>, bool, bool);
 
 impl KeyEvent {
-    /// A request matters less than its immediate answer.
+    /// Within a class, a conclusion comes first, and a request after its immediate answer.
     pub(crate) fn rank(&self) -> KeyRank {
-        (!self.is_alarm, self.kind, matches!(self.event.fact, Fact::Asked { .. }))
+        let is_request = matches!(self.event.fact, Fact::Asked { .. });
+        (!self.is_alarm, Reverse(self.kind.class()), self.conclusion.is_none(), is_request)
     }
 
     /// Whether `event` belongs to a later round.

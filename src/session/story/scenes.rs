@@ -6,7 +6,7 @@ use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, PlanStatus};
 use crate::sim::explain::facts::topics::Topics;
-use crate::sim::explain::weight::is_fault;
+use crate::sim::explain::weight::Class;
 use crate::sim::play::script::Script;
 use crate::sim::play::statement::Instruction;
 
@@ -128,7 +128,7 @@ impl SceneFinder {
     }
 
     fn observe(&mut self, events: &[ClusterEvent], has_begun_tick: bool) {
-        let has_fault = events.iter().any(|event| is_fault(&event.fact));
+        let has_fault = events.iter().any(|event| Class::of(&event.fact) == Class::Fault);
         let has_activity =
             has_begun_tick || events.iter().any(|event| matches!(event.fact, Fact::Node(_)));
         if self.has_pending_fault && has_activity && !has_fault {

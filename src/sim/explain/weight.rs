@@ -1,13 +1,170 @@
-//! Says how much an event matters. It looks at one event alone: `session::milestones` also considers the earlier ones.
+//! Says how much an event matters: its [`Class`], and whether each kind of list shows it.
+//!
+//! The order of the classes decides which sentence is bold, and which part of a step is explained. Nothing here looks at
+//! earlier events: `session::milestones` does that.
 
 use super::wording::Circumstances;
 use super::wording::removed::Deletion;
-use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, CommitHold};
+use crate::raft::node::{Event, Role};
 use crate::sim::cluster::bounds::NEVER;
-use crate::sim::cluster::event::{ClusterEvent, Fact, Loss};
+use crate::sim::cluster::event::{ClusterEvent, Fact, Loss, Outcome};
 
-/// Whether an event is worth showing, as opposed to ordinary traffic.
+/// How much an event matters to someone who is learning Raft, the least first.
+///
+/// A change that cannot be undone comes before a change of leader, and that before the work of a leader. Among the
+/// latter, a failed consistency check is rarer than a commit, and harder to understand.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Class {
+    /// Traffic that even an idle cluster has, or that follows from every write.
+    Routine,
+    /// A server counts, retries or writes to its disk.
+    Bookkeeping,
+    /// A play sets up its next scene, for example by holding messages or fixing a timeout.
+    Setup,
+    /// A server crashes or restarts, or links are cut or healed.
+    Fault,
+    Other,
+    /// An answer that was to be expected.
+    Answer,
+    NewTerm,
+    /// A campaign or a vote.
+    Election,
+    /// A follower catches up with the leader, or an entry has too few copies so far.
+    Progress,
+    /// A candidate gives up.
+    Concession,
+    /// A server refuses or ignores a message or a request, other than by a [`Self::Rejection`].
+    Refusal,
+    /// A leader commits, or may not although a majority has the entry.
+    Commit,
+    /// A follower rejects an append.
+    Rejection,
+    /// A leader steps down.
+    StepDown,
+    Win,
+    /// Entries are gone from a log, other than by compaction.
+    Deletion,
+    /// What the user has just done. Only a milestone can tell that, because it knows who took the step.
+    Action,
+}
+
+impl Class {
+    /// The class that follows from the event alone. See also [`Self::in_run`].
+    pub fn of(fact: &Fact) -> Self {
+        match fact {
+            Fact::Node(decision) => Self::of_decision(decision),
+            Fact::Sent { .. } | Fact::Delivered { .. } | Fact::Durable { .. } => Self::Routine,
+            Fact::Written { .. } => Self::Bookkeeping,
+            Fact::Losing(_)
+            | Fact::Keeping(_)
+            | Fact::Held(_)
+            | Fact::Released(_)
+            | Fact::TimeoutSet { .. }
+            | Fact::Set(_) => Self::Setup,
+            Fact::Crashed { .. }
+            | Fact::Torn { .. }
+            | Fact::Restarted { .. }
+            | Fact::WasCut(_)
+            | Fact::Isolated { .. }
+            | Fact::Partitioned { .. }
+            | Fact::Healed(_) => Self::Fault,
+            Fact::Answered { outcome: Outcome::Refused(_), .. } => Self::Refusal,
+            Fact::Answered { .. } => Self::Answer,
+            Fact::Copied { .. }
+            | Fact::Lost { .. }
+            | Fact::Delayed { .. }
+            | Fact::Asked { .. }
+            | Fact::TailCut { .. }
+            | Fact::DamageFound { .. }
+            | Fact::Rotted { .. }
+            | Fact::Paused
+            | Fact::Resumed
+            | Fact::ClockSet { .. }
+            | Fact::SyncSwitched { .. }
+            | Fact::CrashArmed(_)
+            | Fact::LoadSet { .. }
+            | Fact::RuleSet { .. }
+            | Fact::Repeated(_)
+            | Fact::ServerStarted => Self::Other,
+        }
+    }
+
+    fn of_decision(decision: &Event) -> Self {
+        match decision {
+            Event::AckIgnored { .. }
+            | Event::Acknowledged { .. }
+            | Event::Applied { .. }
+            | Event::Heartbeat { .. }
+            | Event::MatchAdvanced { .. }
+            | Event::VoteWithheld { .. }
+            | Event::PrevoteWithheld { .. } => Self::Routine,
+            Event::VoteCounted { .. }
+            | Event::PrevoteCounted { .. }
+            | Event::Follows { .. }
+            | Event::BackedOff { .. }
+            | Event::Retried { .. } => Self::Bookkeeping,
+            Event::TermAdopted { .. } => Self::NewTerm,
+            Event::Campaign { .. }
+            | Event::Precampaign { .. }
+            | Event::VoteGranted { .. }
+            | Event::PrevoteGranted { .. } => Self::Election,
+            Event::Commit { by: CommitCause::Told { .. }, .. }
+            | Event::CommitHeld { why: CommitHold::Minority { .. }, .. } => Self::Progress,
+            Event::Commit { .. } | Event::CommitHeld { .. } => Self::Commit,
+            Event::SteppedDown { was: Role::Leader, .. } => Self::StepDown,
+            Event::SteppedDown { .. } => Self::Concession,
+            Event::VoteDenied { .. }
+            | Event::PrevoteDenied { .. }
+            | Event::CampaignRefused { .. }
+            | Event::RequestIgnored { .. }
+            | Event::VoteIgnored { .. }
+            | Event::PrevoteIgnored { .. }
+            | Event::AppendIgnored { .. }
+            | Event::SnapshotIgnored { .. }
+            | Event::StrangerIgnored { .. }
+            | Event::Implausible { .. } => Self::Refusal,
+            Event::AppendRefused { .. } => Self::Rejection,
+            Event::Leader { .. } => Self::Win,
+            Event::Truncated { .. } => Self::Deletion,
+            Event::Transferring { .. }
+            | Event::HandedOver { .. }
+            | Event::TransferEnded { .. }
+            | Event::Appended { .. }
+            | Event::Taken { .. }
+            | Event::AlreadyHeld { .. }
+            | Event::WindowFull { .. }
+            | Event::ReadWaits { .. }
+            | Event::ReadProved { .. }
+            | Event::Compacted { .. }
+            | Event::SnapshotSent { .. }
+            | Event::Installed { .. }
+            | Event::Configured { .. } => Self::Other,
+        }
+    }
+
+    /// Like [`Self::of`], but knows whether a crash or a snapshot has removed entries.
+    pub(crate) fn in_run(run: &dyn Circumstances, event: &ClusterEvent) -> Self {
+        if is_deletion(run, event) { Self::Deletion } else { Self::of(&event.fact) }
+    }
+
+    /// Whether an event of this class keeps the reader's attention when lesser ones follow it.
+    pub(crate) fn stands_out(self) -> bool {
+        self >= Self::Progress
+    }
+
+    /// Whether an event of this class makes an `earlier` one old news, although that matters more. Several rounds of
+    /// messages can pass in one tick, and a reader then wants to know how they ended.
+    pub(crate) fn supersedes(self, earlier: Self) -> bool {
+        match earlier {
+            Self::Win => self == Self::Commit,
+            Self::StepDown | Self::Rejection => (Self::Refusal..earlier).contains(&self),
+            _ => false,
+        }
+    }
+}
+
+/// Whether an event is worth listing, as opposed to ordinary traffic.
 pub fn is_notable(event: &ClusterEvent) -> bool {
     let is_routine_lost = matches!(event.fact, Fact::Lost { kind, why, .. } if kind.is_routine() && why != Loss::Dropped);
     event.row().notable && !is_routine_lost && !is_unsynced(event)
@@ -19,40 +176,36 @@ fn is_unsynced(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }
 
-/// Whether an event is bookkeeping, or reports a temporary state such as a commit that waits for a majority.
+/// Whether an event is bookkeeping, or reports a commit that waits for a majority. Either is soon out of date.
 pub(crate) fn is_bookkeeping(event: &ClusterEvent) -> bool {
-    event.off.is_none()
-        && matches!(
-            event.fact,
-            Fact::Written { .. }
-                | Fact::Node(
-                    Event::VoteCounted { .. }
-                        | Event::PrevoteCounted { .. }
-                        | Event::Follows { .. }
-                        | Event::BackedOff { .. }
-                        | Event::Retried { .. }
-                        | Event::CommitHeld { why: CommitHold::Minority { .. }, .. }
-                )
-        )
-}
-
-/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
-/// earlier action.
-pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
-    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
-}
-
-/// Whether an event only sets up a play's next scene, for example by holding messages or fixing a timeout.
-pub(crate) fn is_scene_setup(event: &ClusterEvent) -> bool {
-    matches!(
+    let is_waiting = matches!(
         event.fact,
-        Fact::Losing(_)
-            | Fact::Keeping(_)
-            | Fact::Held(_)
-            | Fact::Released(_)
-            | Fact::TimeoutSet { .. }
-            | Fact::Set(_)
-    )
+        Fact::Node(Event::CommitHeld { why: CommitHold::Minority { .. }, .. })
+    );
+    event.off.is_none() && (is_waiting || Class::of(&event.fact) == Class::Bookkeeping)
+}
+
+/// Whether the audience needs to see an event during an animation. Bookkeeping passes too quickly to read, and lost
+/// messages follow from an earlier action.
+pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
+    event.row().notable
+        && !is_bookkeeping(event)
+        && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
+}
+
+/// Whether the presenter view tells an event during an animation. Commits are left to the text that follows.
+pub(crate) fn is_decisive(event: &ClusterEvent) -> bool {
+    event.fact.is_crash()
+        || matches!(
+            event.fact,
+            Fact::Node(
+                Event::Campaign { .. }
+                    | Event::VoteGranted { .. }
+                    | Event::VoteDenied { .. }
+                    | Event::Leader { .. }
+                    | Event::Truncated { .. }
+            ) | Fact::Partitioned { .. }
+        )
 }
 
 /// Whether an event changes the cluster from outside, as a crash, a heal or a setting does.
@@ -65,41 +218,6 @@ pub(crate) fn is_intervention(event: &ClusterEvent) -> bool {
             | Fact::Asked { .. }
             | Fact::Answered { .. }
     )
-}
-
-/// Whether an event is a crash, a restart, or a change of the cut links.
-pub(crate) fn is_fault(fact: &Fact) -> bool {
-    fact.is_crash()
-        || matches!(
-            fact,
-            Fact::Restarted { .. }
-                | Fact::WasCut { .. }
-                | Fact::Isolated { .. }
-                | Fact::Partitioned { .. }
-                | Fact::Healed { .. }
-        )
-}
-
-/// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
-pub(crate) fn is_turning_point(event: &ClusterEvent) -> bool {
-    event.fact.is_crash()
-        || matches!(
-            event.fact,
-            Fact::Node(
-                Event::Campaign { .. }
-                    | Event::Leader { .. }
-                    | Event::Commit { .. }
-                    | Event::Truncated { .. }
-            ) | Fact::Partitioned { .. }
-        )
-}
-
-/// Whether an event is a vote, a refused vote or a turning point. Commits are left to the text that follows.
-pub(crate) fn is_decisive(event: &ClusterEvent) -> bool {
-    let is_vote =
-        matches!(event.fact, Fact::Node(Event::VoteGranted { .. } | Event::VoteDenied { .. }));
-    let is_commit = matches!(event.fact, Fact::Node(Event::Commit { .. }));
-    is_vote || (is_turning_point(event) && !is_commit)
 }
 
 /// Whether an event belongs in a short report of what an action has led to.

@@ -16,7 +16,7 @@ use crate::session::{Feed, Simulation};
 use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact, Loss};
-use crate::sim::explain::weight::{is_intervention, is_scene_setup};
+use crate::sim::explain::weight::{Class, is_intervention};
 
 /// The fewest events that [`newest_rows`] groups.
 const RECENT_EVENTS_MIN: usize = 1000;
@@ -115,7 +115,9 @@ fn rows_from(
         |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
     let is_shown = |event: &&ClusterEvent| {
         if is_unfiltered {
-            !is_scene_setup(event) || event.id > last_scripted || pinned == Some(event.id)
+            event.id > last_scripted
+                || Class::of(&event.fact) != Class::Setup
+                || pinned == Some(event.id)
         } else {
             filter.shows(event, simulation)
         }

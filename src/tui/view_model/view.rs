@@ -373,7 +373,7 @@ impl<'a> View<'a> {
         if has_moved_cursor { self.selected_event() } else { None }
     }
 
-    fn walk_event(&self) -> Option<&'a ClusterEvent> {
+    pub(crate) fn walk_event(&self) -> Option<&'a ClusterEvent> {
         self.ui.causes.walk_event()
     }
 

@@ -6,6 +6,7 @@
 mod catalogue;
 mod lines;
 mod logs;
+mod weight;
 mod why;
 
 use catalogue::SHOWN;

@@ -6,12 +6,11 @@ use granary::tui::state::Pane;
 use ratatui::buffer::Cell;
 use ratatui::style::Modifier;
 
-/// The columns of the ticks.
-const MARGIN: u16 = 6;
-
 /// The dim, the bright and the bold text of the pane.
 fn shades(window: &mut TestWindow) -> [String; 3] {
     let area = window.layout().inner(Pane::Why);
+    // The ticks have no column until the clock has run.
+    let margin = if window.view().now().0 == 0 { 2 } else { 6 };
     let frame = window.frame();
     let label = window.app.preferences.theme.label();
     let shade = |cell: &Cell| {
@@ -21,7 +20,7 @@ fn shades(window: &mut TestWindow) -> [String; 3] {
     [0, 1, 2].map(|wanted| {
         let text: String = area
             .positions()
-            .map(|it| (it.x >= area.x + MARGIN, &frame[it]))
+            .map(|it| (it.x >= area.x + margin, &frame[it]))
             .map(|(is_text, it)| if is_text && shade(it) == wanted { it.symbol() } else { " " })
             .collect();
         text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -91,6 +90,34 @@ fn the_emphasis_stays_while_time_passes_without_an_event() {
     for _ in 0..2 {
         assert_eq!(shades(window.keys("s")), first);
     }
+}
+
+/// The bold text of the pane at a page of a built-in play, where no milestone chooses it.
+fn bold_at_page(play: &str, page: usize) -> String {
+    let mut window = TestWindow::shipped(play).sized(100, 40);
+    let [_, _, bold] = shades(window.keys(&"PgDn ".repeat(page)));
+    bold
+}
+
+#[test]
+fn a_step_down_matters_more_than_an_earlier_rejection() {
+    let bold = bold_at_page("stale-read", 4);
+    assert!(bold.starts_with("s1 enters term 2, steps down as leader"), "{bold}");
+}
+
+#[test]
+fn a_commit_supersedes_the_step_down_and_the_win_that_led_to_it() {
+    let mut window = after(3, "elect s1; settle; elect s2; flush").sized(80, 45);
+    window.sees("steps down as leader").sees("s2 becomes leader");
+    assert_eq!(shades(&mut window)[2], "s2 commits #2");
+}
+
+#[test]
+fn a_commit_that_is_held_back_supersedes_the_rejections_before_it() {
+    assert_eq!(
+        bold_at_page("figure-8", 6),
+        "s1 cannot advance its commitIndex yet: #2 is from term 2, not 4"
+    );
 }
 
 #[test]

@@ -29,7 +29,7 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
 pub(crate) use circumstances::{Circumstances, Events, OnCopy, are_in_same_step, is_circumstance};
 use circumstances::{earlier_in_step, had_voted_for};
 use disk_write::DiskWrite;
-pub(crate) use refusals::{ShortReason, is_refusal};
+pub(crate) use refusals::ShortReason;
 
 /// The most voters that a win lists by name.
 const VOTERS_NAMED_MAX: usize = 7;
@@ -43,8 +43,6 @@ pub(crate) struct Description {
     pub(crate) follow_up: Option<String>,
     /// Set if the event is a refusal.
     pub(crate) refusal: Option<ShortReason>,
-    /// Whether the sentence reports entries that were deleted or lost.
-    pub(crate) is_deletion: bool,
 }
 
 /// Words an event that happened in `run`. Client data is escaped and truncated.
@@ -87,13 +85,7 @@ pub(crate) fn describe(
     let off = event.off.is_some();
     let explanation =
         Explanation { who: event.node, what, brief, because, has_although, rule, off };
-    Description {
-        explanation,
-        detail: detail(event, run),
-        follow_up,
-        refusal,
-        is_deletion: removal.is_some(),
-    }
+    Description { explanation, detail: detail(event, run), follow_up, refusal }
 }
 
 /// The usual form of [`describe`]: a sentence about one server, and its reason.

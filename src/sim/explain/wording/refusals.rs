@@ -96,10 +96,6 @@ pub(super) fn short_reason(
     }
 }
 
-pub(crate) fn is_refusal(event: &ClusterEvent) -> bool {
-    short_reason(event, Wording::ONE, "").is_some()
-}
-
 fn stale_term(term: Term) -> ShortReason {
     partial(format!("term {term} is stale"))
 }

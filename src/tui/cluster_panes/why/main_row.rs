@@ -1,14 +1,12 @@
 //! Picks the row whose reason the Why pane shows: the main event of the current milestone, or else the most important
 //! event of the frame's subject or of the user's last step. It may not be the newest.
 
-use crate::raft::node::Event;
-use crate::raft::node::event::{CommitCause, CommitHold};
 use crate::session::milestones::{KeyEvent, KeyRank, Milestone};
 use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
-use crate::sim::explain::weight::is_deletion;
+use crate::sim::explain::weight::Class;
+use crate::sim::explain::wording::are_in_same_step;
 use crate::sim::explain::wording::conclusions::ConclusionWords;
-use crate::sim::explain::wording::{are_in_same_step, is_refusal};
 use crate::sim::play::statement::Instruction;
 use crate::tui::feed::caption::conclusion_words;
 use crate::tui::feed::filter::FeedFilter;
@@ -20,34 +18,6 @@ use std::cmp::Reverse;
 
 /// The most rows that are searched. Rows for abandoned client requests do not count.
 const STEP_ROWS_MAX: usize = 12;
-
-/// The importance of an event that is not part of a milestone, lowest first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
-    Other,
-    /// A follower learns of a commit, or a commit still waits for a majority.
-    CommitDetail,
-    StepDown,
-    Refusal,
-    Commit,
-    Deletion,
-    NewLeader,
-}
-
-fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
-    match event.fact {
-        Fact::Node(Event::Leader { .. }) => Rank::NewLeader,
-        _ if is_deletion(view.simulation, event) => Rank::Deletion,
-        Fact::Node(
-            Event::Commit { by: CommitCause::Told { .. }, .. }
-            | Event::CommitHeld { why: CommitHold::Minority { .. }, .. },
-        ) => Rank::CommitDetail,
-        Fact::Node(Event::Commit { .. } | Event::CommitHeld { .. }) => Rank::Commit,
-        Fact::Node(Event::SteppedDown { .. }) => Rank::StepDown,
-        _ if is_refusal(event) => Rank::Refusal,
-        _ => Rank::Other,
-    }
-}
 
 /// How the user last advanced the run, which decides how many rows belong to that step. A step never includes rows from
 /// an earlier tick.
@@ -227,51 +197,53 @@ fn listed_row(
         return None;
     }
     let rows = view.rows().iter().enumerate().skip(first_row).filter(|(_, row)| has_event(row));
-    let key_events = key_events(view);
-    rows.max_by_key(|(_, row)| row_rank(view, row, &key_events)).map(|(index, _)| index)
-}
-
-/// The importance of a row, lowest first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct RowRank {
-    is_alarm: bool,
-    key_event: Option<Reverse<KeyRank>>,
-    any_event: Option<Rank>,
-}
-
-fn row_rank(view: &View<'_>, row: &FeedRow, key_events: &[&KeyEvent]) -> RowRank {
-    RowRank {
-        is_alarm: row.alarm.is_some(),
-        key_event: key_event_of(view, row, key_events).map(|it| Reverse(it.rank())),
-        any_event: view.events_of(row).into_iter().map(|event| rank(view, event)).max(),
-    }
+    most_important(view, rows.rev().map(|(index, _)| index))
 }
 
 fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
     let step = UserStep::of(view);
-    let key_events = key_events(view);
-    let mut main = None;
+    let mut indexes = Vec::new();
     let mut next = None;
     let mut row_count = 0;
     for (index, row) in view.rows().iter().enumerate().skip(first_row).rev() {
-        let first = *view.events_of(row).first()?;
+        let first = row.event(view.simulation.feed(), view.walk_event())?;
         row_count += usize::from(!leaves_client(first));
         if row_count > STEP_ROWS_MAX || next.is_some_and(|next| !step.includes(first, next)) {
             break;
         }
         next = Some(first);
-        let rank = row_rank(view, row, &key_events);
-        // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
-        let is_superseded = matches!(
-            rank,
-            RowRank { is_alarm: false, key_event: None, any_event: Some(Rank::NewLeader) }
-        ) && matches!(
-            main,
-            Some((RowRank { any_event: Some(Rank::Commit | Rank::Deletion), .. }, _))
-        );
-        if !is_superseded {
-            main = main.max(Some((rank, index)));
-        }
+        indexes.push(index);
     }
-    main.map(|(_, index)| index)
+    most_important(view, indexes.into_iter())
+}
+
+/// The importance of a row, lowest first. Of rows that rank the same, the newest wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct RowRank {
+    is_alarm: bool,
+    key_event: Option<Reverse<KeyRank>>,
+    /// The highest class among its events, if that stands out.
+    class: Option<Class>,
+    index: usize,
+}
+
+/// The most important of the rows with these indexes, which must begin with the newest.
+fn most_important(view: &View<'_>, indexes: impl Iterator<Item = usize>) -> Option<usize> {
+    let key_events = key_events(view);
+    let mut later_classes: Vec<Class> = Vec::new();
+    let mut main = None;
+    for index in indexes {
+        let row = &view.rows()[index];
+        let classes = view.events_of(row).into_iter().map(|it| Class::in_run(view.simulation, it));
+        let mut classes: Vec<_> = classes.filter(|class| class.stands_out()).collect();
+        let is_alarm = row.alarm.is_some();
+        let key_event = key_event_of(view, row, &key_events).map(|it| Reverse(it.rank()));
+        let is_current = |class: &Class| {
+            is_alarm || key_event.is_some() || !later_classes.iter().any(|it| it.supersedes(*class))
+        };
+        let class = classes.iter().copied().filter(is_current).max();
+        main = main.max(Some(RowRank { is_alarm, key_event, class, index }));
+        later_classes.append(&mut classes);
+    }
+    main.map(|rank| rank.index)
 }

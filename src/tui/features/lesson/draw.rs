@@ -10,7 +10,7 @@ use crate::session::simulation::OpenPlay;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
-use crate::sim::explain::weight::{is_bookkeeping, is_deletion, is_worth_showing};
+use crate::sim::explain::weight::{is_deletion, is_worth_showing};
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::state::Pane;
@@ -235,10 +235,9 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows
 }
 
-/// The latest event during the animation to a text. Routine events pass too quickly to read.
+/// The latest event during the animation to a text.
 fn animation_text(view: &View<'_>) -> String {
-    let is_visible =
-        |it: &ClusterEvent| is_worth_showing(it) && !is_bookkeeping(it) && view.may_show(it);
+    let is_visible = |it: &ClusterEvent| is_worth_showing(it) && view.may_show(it);
     let Some(newest) = view.simulation.newest_in_playback(is_visible) else {
         return "Watch what happens.".to_owned();
     };

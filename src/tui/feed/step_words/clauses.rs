@@ -7,7 +7,7 @@ use crate::raft::text::join_with;
 use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
-use crate::sim::explain::weight::is_turning_point;
+use crate::sim::explain::weight::Class;
 use crate::sim::explain::wording::{Circumstances, Description, ShortReason, describe};
 use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::feed::recurrence::Extension;
@@ -35,9 +35,7 @@ pub(super) struct Clause<'a> {
 pub(super) enum Importance {
     /// The event only leads up to the rest of the step.
     Preliminary,
-    Ordinary,
-    TurningPoint,
-    Deletion,
+    Of(Class),
     /// The event that a milestone is about.
     MainEvent,
     RuleOff,
@@ -58,7 +56,7 @@ pub(super) fn step_clauses<'a>(
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
         let is_explained = explained.contains(&event.id);
-        let Description { explanation, detail, follow_up, refusal, is_deletion } =
+        let Description { explanation, detail, follow_up, refusal } =
             describe(event, run, row.wording());
         let is_common = |detail: &String| {
             counterparts(context.simulation, row, index)
@@ -80,7 +78,7 @@ pub(super) fn step_clauses<'a>(
             _ => with_ending(&explanation.what),
         };
         let refusal = refusal.filter(|_| !is_explained);
-        let importance = importance(event, is_deletion);
+        let importance = importance(run, event);
         clauses.push(Clause {
             event,
             index,
@@ -146,11 +144,9 @@ fn first_use_citation(simulation: &Simulation, event: &ClusterEvent) -> Option<&
     (first_use.id == event.id).then(|| extension.citation())
 }
 
-fn importance(event: &ClusterEvent, is_deletion: bool) -> Importance {
+fn importance(run: &dyn Circumstances, event: &ClusterEvent) -> Importance {
     match event.fact {
         _ if event.off.is_some() => Importance::RuleOff,
-        _ if is_deletion => Importance::Deletion,
-        _ if is_turning_point(event) => Importance::TurningPoint,
         Fact::Node(Event::VoteGranted { to, .. }) if Some(to) == event.node => {
             Importance::Preliminary
         }
@@ -160,6 +156,10 @@ fn importance(event: &ClusterEvent, is_deletion: bool) -> Importance {
             | Event::VoteCounted { .. }
             | Event::PrevoteCounted { .. },
         ) => Importance::Preliminary,
-        _ => Importance::Ordinary,
+        // The sentence all but gives the reason for these, so whatever the server does next needs it more.
+        Fact::Node(Event::SteppedDown { .. } | Event::CommitHeld { .. }) => {
+            Importance::Of(Class::Other)
+        }
+        _ => Importance::Of(Class::in_run(run, event)),
     }
 }

@@ -27,9 +27,7 @@ pub(crate) mod prelude {
     pub(crate) use crate::tui::view_model::View;
     pub(crate) use crate::tui::view_model::keymap::Label::{self, Always, Unless};
     pub(crate) use crate::tui::view_model::keymap::conditions::{hidden_in_role_play, refuse_if};
-    pub(crate) use crate::tui::view_model::keymap::{
-        BindingId, KeyBinding, KeyGroup, KeyHandler, label,
-    };
+    pub(crate) use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
 }
 
 pub(crate) const PANES_AND_LISTS: &[Mode] = &[Mode::Panes, Mode::List];

@@ -18,7 +18,7 @@ impl View<'_> {
     pub fn row_context(&self) -> RowContext<'_> {
         RowContext {
             simulation: self.simulation,
-            is_filtered: self.ui.filter != FeedFilter::Off,
+            is_filtered: *self.ui.causes.filter() != FeedFilter::Off,
             alarm_sign: self.theme.signs.no,
             repairs: self.shows().explanations.then_some(self),
         }
