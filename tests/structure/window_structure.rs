@@ -60,7 +60,7 @@ fn each_faulty_import_is_found() {
             "use crate::tui::features::{menu, lesson::tasks};",
             "uses `lesson`",
         ),
-        ("features/rules/mod.rs", "crate::tui::features::branches::open(app)", "uses `branches`"),
+        ("features/rules/mod.rs", "crate::tui::features::delivery::open(app)", "uses `delivery`"),
         ("features/help/mod.rs", "use crate::tui::features;", "imports `features` as a whole"),
         ("app/keys.rs", "crate::tui::view::View::of(simulation, ui)", "uses `view`"),
         ("state/ui.rs", "use crate::tui::features::help::draw;", "uses `features`"),

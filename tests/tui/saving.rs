@@ -118,8 +118,9 @@ fn the_suggested_file_name_describes_the_run_and_avoids_existing_files() {
     assert!(matches!(&asked, LoopRequest::Save { over: false, .. }), "{asked:?}");
     saving::saved(&mut window.app, "5-servers-tick-3.play", Err(ExportError::Exists));
     window.sees("already exists").sees("save as: 5-servers-tick-3_2.play");
-    saving::saved(&mut window.app, "5-servers-tick-3_2.play", Ok(()));
-    window.keys("Esc W").sees("save as: 5-servers-tick-3_2.play").keys("Esc s W");
+    let (name, _) = saved(&mut window).expect("it is written");
+    saving::saved(&mut window.app, &name, Ok(()));
+    window.keys("W").sees("save as: 5-servers-tick-3_2.play").keys("Esc s W");
     window.sees("save as: 5-servers-tick-3_3.play").keys("Esc");
     let mut window = TestWindow::shipped("challenges/two-leaders");
     window.keys("W").sees("save as: two-leaders-tick-0.play");
@@ -273,6 +274,7 @@ fn saving_warns_if_the_rest_of_a_play_cannot_be_run() {
         let mut window = TestWindow::playing(&play);
         assert!(!save_demo(window.keys("n")).contains("Two."), "{rest}");
         window.sees("without the part of the play that has not run");
+        saved(window.keys("W demo.play")).expect("it is written");
         saving::saved(&mut window.app, "demo.play", Err(ExportError::Exists));
         window.sees("lacks the rest");
     }
@@ -307,13 +309,13 @@ fn quitting_names_a_file_only_if_that_opens_the_moment() {
     assert_eq!(files(&window), [true]);
     save_demo(window.line("open figure-7").keys("n"));
     assert_eq!(files(&window), [false, true]);
-    saved(window.keys("n W demo.play"));
-    saving::saved(
-        &mut window.app,
-        "demo.play",
-        Err(ExportError::Failed("the disk is full".to_owned())),
-    );
-    assert_eq!(files(&window), [false, false]);
+    // A failed save leaves the earlier file, which holds only the earlier moment.
+    for (keys, opens_here) in [("W demo.play", true), ("Esc s W demo.play", false)] {
+        saved(window.keys(keys)).expect("it is written");
+        let failure = ExportError::Failed("the disk is full".to_owned());
+        saving::saved(&mut window.app, "demo.play", Err(failure));
+        assert_eq!(files(&window), [false, opens_here], "{keys}");
+    }
 }
 
 #[test]

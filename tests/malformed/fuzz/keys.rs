@@ -13,11 +13,8 @@ use std::collections::BTreeSet;
 const EXECUTIONS: usize = 30_000;
 
 fn window_for_each_overlay() -> Vec<TestWindow> {
-    let mut windows = Vec::from([
-        TestWindow::shipped("figure-8"),
-        TestWindow::shipped("rules/one-vote-per-term"),
-    ]);
-    windows[1].press_until("n", |it| it.app.ui.alarm.is_open());
+    let mut windows = vec![TestWindow::shipped("figure-8"), TestWindow::of(3)];
+    windows[1].line("break majority; isolate s1; elect s1; elect s2; settle");
     for keys in [
         "",
         "Enter",

@@ -125,6 +125,7 @@ fn position_of(app: &App) -> impl PartialEq + std::fmt::Debug {
 fn random_inputs(rng: &mut SeededRng, (width, height): (u16, u16)) -> Vec<Input> {
     let phrases: Vec<_> = PHRASES.split('|').collect();
     let mut inputs = Vec::new();
+    // Bounded: each round adds an input.
     while inputs.len() < INPUTS {
         let column = *pick(rng, &Vec::from_iter(0..width));
         let row = *pick(rng, &Vec::from_iter(0..height));

@@ -137,8 +137,11 @@ fn an_answer_is_saved_if_the_keys_that_resume_another_lesson_arrive_with_it() {
     let mut window = TestWindow::shipped("lessons/first-election");
     window.press_until("PgDn", |it| it.is_at_question());
     window.app.preferences.course.progress = CourseProgress::read("more-than-half-of-all 2/15");
+    let mut slow = LiveWindow::of(window.app.clone());
+    slow.press("b").press("L").press("3").press("\r");
     let mut window = LiveWindow::of(window.app);
     window.press("bL3\r");
     let saved = window.0.device.saved_progress.text();
-    assert_eq!(saved, "first-election 3/19 guesses=2\nmore-than-half-of-all 2/15\n");
+    assert_eq!(saved, slow.0.device.saved_progress.text());
+    assert_eq!(saved, "first-election 4/19 guesses=2\nmore-than-half-of-all 2/15\n");
 }

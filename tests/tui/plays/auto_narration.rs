@@ -205,7 +205,7 @@ fn a_saved_play_keeps_its_chapters_and_stores() {
 fn a_student_who_saves_before_the_task_is_told_that_this_is_no_hand_in() {
     let mut window =
         TestWindow::playing("cluster 3\ntick\ngoal leader s3 \"Make s3 lead.\"\nallow elect\n");
-    saving::saved(&mut window.keys("t").app, "mine.play", Ok(()));
+    saving::saved(&mut window.keys("t W mine.play Enter").app, "mine.play", Ok(()));
     window
         .sees("saved mine.play, but it is not a hand-in: press n to reach the task")
         .keys("n n")
