@@ -3,7 +3,7 @@
 //! A feature's rows are in its `keys.rs`, and are only named here. [`crate::tui::view_model::keymap::row`] explains how to
 //! write one. Keys that type text have no rows: a [`Layer`](crate::tui::view_model::Layer) takes them.
 //!
-//! A key without a feature has its whole row here, and the trace window's keys are in `frontends/trace/keys.rs`. Messages
+//! A key that acts on the whole window has its row here, and the trace window's keys are in `frontends/trace/keys.rs`. Messages
 //! and lessons name keys in plain text, so update them by hand if you change a key.
 
 use crate::tui::features::causes::{self, questions};

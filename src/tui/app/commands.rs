@@ -38,7 +38,7 @@ impl App {
             Command::Rules => rules::open(self),
             Command::Safety => alarm::open_invariants(self),
             Command::Open(name) if !name.is_empty() => {
-                self.open_by_name(self.preferences.expand_home(&name))
+                self.open_by_name(self.preferences.expand_home(&name));
             }
             Command::Open(_) | Command::Lessons => lesson_list::open(self),
             Command::Save(name) if name.is_empty() => prompt::prompt_for_save(self),

@@ -1,26 +1,33 @@
 //! The features of the window. Each is a folder of plain functions that take the [`App`](crate::tui::state::App).
 //!
-//! Most have `mod.rs` for what they do, `keys.rs` for their rows of the keymap, and `draw.rs` for their pane. Begin with
-//! [`rules`], a short one. The manual's `inside.md` has the order in which features may import each other. A handler that
-//! opens a play or runs a binding may have switched to another run, so it must read the state again afterwards.
+//! Most have `mod.rs` for what they do, `keys.rs` for their rows of the keymap, `draw.rs` for their pane, and `state.rs`
+//! for what they remember. Begin with [`rules`], a short one. The manual's `inside.md` has the order in which features may
+//! import each other. A handler that opens a play or runs a binding may have switched to another run, so it must read the
+//! state again afterwards.
+//!
+//! # State
+//!
+//! A `state.rs` belongs to the layer of [`state`](crate::tui::state), so it may not name `App`, `Ui` or `View`. Its fields
+//! are at most `pub(super)`, and other code uses its methods. State that ends with an overlay is held by its variant of
+//! `Overlay`, and any other by a field of `Ui`. If state has to follow the run, update it in `App::settle`, which runs
+//! before every frame and every key.
 //!
 //! # Adding a pane
 //!
-//! An *overlay*, such as the help or a list, opens on top of other panes. To add one, use [`rules`] as a model:
+//! An *overlay*, such as the help or a list, opens on top of other panes. To add one, use [`rules`] as a model, and
+//! [`branches`] for one with state:
 //!
 //! 1. Make its folder, and declare it here. Add its name to the list in `inside.md`, above the features that it imports.
-//! 2. Add a last variant to `Pane` in `state/pane.rs`.
-//! 3. In `draw.rs`, write its `PaneRow`, and list that in `screen/panes.rs`. A list with keys of its own has
+//! 2. Add a last variant to `Pane` in `state/pane.rs`, and one to `Overlay` in `state/overlay.rs`.
+//! 3. In `draw.rs`, write its `PaneRow`, and list that last in `screen/panes.rs`. A list with keys of its own has
 //!    `&[Mode::Of(pane), Mode::List, Mode::Everywhere]`. A `Sheet` gets a cursor only if you set its `description`.
 //!    `View::seen_nodes` gives the servers that a role play does not hide. If its rows are long, map it to `LongList` in
 //!    `screen/arrangement.rs`.
-//! 4. In `mod.rs`, write its handlers, with `open_pane`, `close_overlay` and `select` of `app.ui`. It needs an entry in
-//!    `LAYERS` only if it takes text, or treats Esc or clicks in its own way, as the help does.
-//! 5. In `keys.rs`, write the row of a key that opens it, and name that row in `BINDINGS`. Give its own keys
+//! 4. In `mod.rs`, write its handlers, with `app.ui.open_overlay` and `app.ui.overlay_mut`. It needs an entry in `LAYERS`
+//!    only if it takes text, or treats Esc or clicks in its own way, as the help does.
+//! 5. In `keys.rs`, write the row of a key that opens it, and name that row in `app/bindings.rs`. Give its own keys
 //!    `.within(&[Mode::Of(pane)])`. The keys `#`, `$` and `%` are free.
-//! 6. If it has state beyond its cursor, give that a type in a new file of `state`, as `help.rs` does, and give `Ui` one
-//!    field of that type. If the state should end with the overlay, reset it in `Ui::close_overlay`.
-//! 7. Add the opening key to `VIEWS` in `tests/support/window/scenarios.rs`, and run `GOLDEN=write cargo test`.
+//! 6. Add the opening key to `VIEWS` in `tests/support/window/scenarios.rs`, and run `GOLDEN=write cargo test`.
 //!
 //! A *fixed* pane has an area of its own in `state/layout`. It skips step 1, and lives in `cluster_panes`. If `Tab`
 //! reaches it, put its variant before `Now`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just

@@ -452,12 +452,12 @@ impl<D: Device> Window<D> {
         let layout = self.app.frame.layout();
         let mut view = self.app.view();
         if view.ui.clock.is_running() {
-            view.clock = self.tick_clock.reading(self.app.now, &view.preferences);
+            view.clock = self.tick_clock.reading(self.app.now, view.preferences);
         } else if view.preferences.has_motion() {
             view.glide = self.glide.as_ref().map(|glide| (glide, self.app.now));
         }
         let reseating = self.seating.update(self.app.now, Regions::of(&view).order);
-        let preferences = &view.preferences;
+        let preferences = view.preferences;
         if preferences.has_motion()
             && (!view.ui.clock.is_running() || is_readable(preferences.speed()))
         {

@@ -24,6 +24,7 @@ use crate::sim::explain::facts::topics::Topics;
 use crate::sim::explain::weight::is_deletion;
 use crate::sim::follow;
 use crate::sim::play::pointing::Pointer;
+use crate::tui::features::role_play::state::PlayedServer;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::grouping::{feed_rows_with_pinned, newest_rows};
 use crate::tui::feed::rows::FeedRow;
@@ -91,7 +92,7 @@ impl<'a> View<'a> {
         let facts = simulation.facts();
         let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
         let played = ui.role_play.played().filter(|played| played.is_played());
-        let playing_as = played.map(|played| played.role_play());
+        let playing_as = played.map(PlayedServer::role_play);
         Self {
             simulation,
             ui,

@@ -7,11 +7,11 @@ use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::play::verbs::verbs;
+use granary::tui::feed::step_words::{StepWords, receivers};
 use granary::tui::parsers::why::{self, Why};
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::Pane;
 use granary::tui::toolkit::input::{Key, KeyCode};
-use granary::tui::view_model::step_words::{StepWords, receivers};
 use granary::tui::view_model::window_verbs::{WINDOW_VERBS, complete};
 
 /// Five servers with their election timers off.

@@ -16,7 +16,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     modes: &[Mode::Of(Pane::Lessons), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
-    texts: Some(|view| searchable_texts(view)),
+    texts: Some(searchable_texts),
     ..PANE_DEFAULTS
 };
 

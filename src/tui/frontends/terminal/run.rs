@@ -163,7 +163,7 @@ fn event_loop(
 }
 
 fn watched_file(app: &App) -> Option<&PlayFile> {
-    reloading::file_of(&app.simulation).filter(|_| reload::can_handle_file_change(&app))
+    reloading::file_of(&app.simulation).filter(|_| reload::can_handle_file_change(app))
 }
 
 fn check_watched_file(window: &mut Window<Terminal<'_>>) {
