@@ -1,12 +1,12 @@
 //! Converts between a run and given logs: captures the current moment, and opens a run that starts in a given state.
 
-use super::why::facts_of;
-use super::{OpenPlay, Simulation, reloading};
-use crate::sim::cluster::action::NodeAction;
-use crate::sim::cluster::{Action, ClusterView, Setup};
-use crate::sim::exam::{Analysis, Answers, GivenEntry, Logs, RunFacts};
+use super::course::shipped::OpenPlay;
+use super::parts::facts::facts_of;
+use super::simulation::Simulation;
+use crate::sim::cluster::{ClusterView, Setup};
+use crate::sim::exam::{Analysis, GivenEntry, Logs, RunFacts};
 use crate::sim::history::{History, Moment};
-use crate::sim::play::statement::{Instruction, Play, Statement};
+use crate::sim::play::statement::Play;
 use std::collections::BTreeMap;
 
 /// Opens a play of presets and faults, and runs it to its end.
@@ -17,44 +17,18 @@ pub(crate) fn open(play: Play) -> Simulation {
     simulation
 }
 
-/// Causes the crashes and cuts of a [`start_play`].
+/// Causes the crashes and cuts of a play that starts in a given state.
 pub(crate) fn run_to_given_state(simulation: &mut Simulation) {
     while simulation.queue_next_statement() {
         simulation.run_until_idle();
     }
 }
 
-/// Whether a run began with an edit of another run. A restored session still counts, but a saved play does not.
-pub(crate) fn is_what_if(simulation: &Simulation) -> bool {
-    start_play(simulation).is_some_and(|play| play.title.as_deref() == Some(Answers::WHAT_IF_TITLE))
-}
-
-/// The play of a run that began with the user's own logs, or with an edited moment.
-pub(crate) fn start_play(simulation: &Simulation) -> Option<&Play> {
-    let (OpenPlay { play, .. }, _) = simulation.play()?;
-    // The user's own plays can have these titles too.
-    let is_generated =
-        matches!(play.title.as_deref(), Some(Answers::TITLE | Answers::WHAT_IF_TITLE))
-            && reloading::file_of(simulation).is_none()
-            && play.statements.iter().all(is_fault);
-    (is_generated && !simulation.narrator().is_saved_run()).then_some(play)
-}
-
-fn is_fault(statement: &Statement) -> bool {
-    matches!(
-        statement.what,
-        Instruction::Act {
-            action: Action::Network(_) | Action::Node(_, NodeAction::Crash | NodeAction::Pause),
-            ..
-        }
-    )
-}
-
 /// The logs that the user gave, if the run is exactly in their state.
 pub(crate) fn own_logs(simulation: &Simulation) -> Option<&Logs> {
     let logs = simulation.own_logs.as_ref()?;
     let narrator = simulation.narrator();
-    let is_in_state = if logs.has_faults() && start_play(simulation).is_some() {
+    let is_in_state = if logs.has_faults() && narrator.start_play().is_some() {
         narrator.is_in_play() && narrator.next_statement().is_none()
     } else {
         simulation.history().is_at_start()
@@ -73,7 +47,8 @@ pub(crate) fn current_logs(simulation: &Simulation) -> Result<Logs, String> {
 /// What the run says about its [`current_logs`], including how its leaders repair them.
 pub(crate) fn facts_with_repairs(simulation: &Simulation, logs: &Logs) -> RunFacts {
     let view = simulation.view();
-    let takeover = if view.is_replay() { simulation.takeover_actions() } else { Vec::new() };
+    let takeover =
+        if view.is_replay() { simulation.servers().takeover_actions() } else { Vec::new() };
     RunFacts::of(&simulation.facts(), logs).with_repairs(view, &takeover)
 }
 

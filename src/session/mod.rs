@@ -24,76 +24,65 @@
 //!
 //! # Inside
 //!
-//! | where | job | its state |
-//! |---|---|---|
-//! | top level | queuing statements, time travel, opening, reloading, searching, alarms | `Player` |
-//! | `chaos.rs` | choosing random faults and requests | `Chaos` |
-//! | `feed/` | past events, for the feed and the time diagram | `Reports` |
-//! | `milestones/` | the moments of a run that matter | `Feed::key_events` |
-//! | `story/` | stepping through the open play, and leaving it | `Story` |
-//! | `why/` | answers to "why?" and "what if?" | none |
-//! | `saved/` | sessions for `--last`, and saved runs | `Journal` |
-//! | `course/` | lessons, lectures, role play, grading | `Student` |
-//! | `following/` | keeping up with server processes | `Following` |
+//! The code has levels, and each uses only those above it in this table.
 //!
-//! Each state's fields are private to its folder, except `Reports::feed`, `Story::file` and the public `Journal::file`.
+//! | where | job |
+//! |---|---|
+//! | `course/` | built-in plays, practice problems, progress and grading |
+//! | `parts/` | the state, with private fields: history and feed, pending work, story, student, chaos, session file |
+//! | `queries/` | views that borrow the parts, and can change nothing |
+//! | `simulation/` | the whole, and its commands: queuing, working, time travel, turning pages, opening |
+//! | the rest | clients, which use `Simulation` through its methods: saved runs, hand-ins, slides |
 //!
-//! Commands are methods of `Simulation`. A query about a play, a lesson or a task belongs on a view,
-//! which borrows the parts that it needs and can change nothing:
+//! A command is a method of `Simulation`. A question belongs on a view:
 //!
-//! | view | what it answers | what it borrows |
-//! |---|---|---|
-//! | `narrator()` in `story/narrator.rs` | where this moment lies in the play, and its texts | `Story`, `History`, `Player` |
-//! | `quiz()` in `course/lesson/questions.rs` | a lesson's questions, and the guesses | the narrator, `Student` |
-//! | `attempt()` in `course/lesson/tasks.rs` | the current task, if any: its state, limits and hints | `Story`, `History`, `Student` |
-//! | `saved_run()` in `story/auto_narration.rs` | the pages of a saved run, if one is open | `AutoNarration`, `History` |
-//! | `milestones()` in `milestones/mod.rs` | which moments matter, and why | `History`, `Feed` |
-//! | `writes()` in `why/lost_writes.rs` | what became of a write, and what its client was told | `History`, `Feed` |
+//! | view | what it answers |
+//! |---|---|
+//! | `narrator()` | where this moment lies in the play |
+//! | `pages()` | the page to show, of a play or a saved run |
+//! | `quiz()` | a lesson's questions, and the guesses |
+//! | `attempt()` | the current task, if any: its state, limits and hints |
+//! | `outlook()` | what going forward or acting would do |
+//! | `milestones()` | which moments matter, and why |
+//! | `explainer()` | "why?" and "what if?" |
+//! | `servers()` | how far the run has followed server processes |
 
 #[doc(hidden)]
-pub mod alarms;
-pub(crate) mod chaos;
-#[doc(hidden)]
 pub mod course;
-#[doc(hidden)]
-pub mod feed;
-#[doc(hidden)]
-pub mod finding;
-pub(crate) mod following;
 pub(crate) mod given_state;
-mod look_ahead;
-pub(crate) mod milestones;
-#[doc(hidden)]
-pub mod moments;
-pub(crate) mod next_message;
-#[doc(hidden)]
-pub mod opening;
-mod player;
-#[doc(hidden)]
-pub mod reloading;
+pub(crate) mod kept_steps;
+mod parts;
+mod queries;
 #[doc(hidden)]
 pub mod saved;
 #[doc(hidden)]
 pub mod simulation;
 #[cfg(feature = "tui")]
 pub(crate) mod slide_show;
+
+pub(crate) use parts::facts::facts_of;
+pub(crate) use parts::{chaos, following};
 #[doc(hidden)]
-pub mod story;
+pub use parts::{feed, finding, journal};
+pub(crate) use queries::attempt::Attempt;
+pub(crate) use queries::{milestones, next_message, scenes};
 #[doc(hidden)]
-pub mod why;
+pub use queries::{quiz::last_sentence, surprises, why};
+#[doc(hidden)]
+pub use simulation::opening::reloading;
 
 pub use crate::sim::play::requests::{RequestLog, RequestRecord};
 pub use crate::sim::play::{BUDGET, Failure, NoObserver, Observer, Run, Verdict, run_play};
 pub use crate::sim::search::SearchStatus;
-pub use course::lesson::{ClaimVerdict, TaskState};
-pub use course::progress::{CourseProgress, LessonProgress, OldQuestion};
+pub use course::progress::{CourseProgress, LessonProgress, OldQuestion, Texts};
 pub use course::shipped::{
-    CHALLENGES, LESSONS, RULE_PLAYS, SHIPPED, ShippedPlay, all_shipped, shipped_play,
+    CHALLENGES, LESSONS, OpenPlay, RULE_PLAYS, SHIPPED, ShippedPlay, all_shipped, shipped_play,
 };
-pub use feed::{Feed, LostMessage};
-pub use finding::SearchResult;
-pub use moments::MemoryFull;
-pub use opening::{At, OpenError};
-pub use simulation::{OpenPlay, Simulation, StatementOutcome};
-pub use story::narration::{NextText, Page, Texts};
-pub use why::WHAT_IF_TICKS;
+pub use parts::feed::{Feed, LostMessage};
+pub use parts::finding::SearchResult;
+pub use parts::student::ClaimVerdict;
+pub use queries::attempt::TaskState;
+pub use queries::pages::Page;
+pub use queries::why::WHAT_IF_TICKS;
+pub use simulation::opening::{At, OpenError};
+pub use simulation::{MemoryFull, NextText, Simulation, StatementOutcome};

@@ -10,7 +10,7 @@ mod figures;
 use figures::{cpu_seconds, report};
 use granary::cluster::Setup;
 use granary::play::parse_play;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{LessonProgress, Simulation};
 use granary::tui::app::frame::frame;
 use granary::tui::features::saving::ExportError;

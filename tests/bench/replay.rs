@@ -10,7 +10,7 @@
 use granary::hash::hash_of;
 use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{
     At, CHALLENGES, LESSONS, LessonProgress, OpenPlay, ShippedPlay, Simulation, all_shipped,
 };

@@ -2,9 +2,9 @@
 
 use crate::support::cli::{Folder, program, run, run_command};
 use granary::play::parse_play;
+use granary::session::OpenPlay;
 use granary::session::Simulation;
-use granary::session::saved::journal::FileChange;
-use granary::session::simulation::OpenPlay;
+use granary::session::journal::FileChange;
 use granary::text::decode;
 
 const EXERCISE: &str = include_str!("exercises/higher-term.play");

@@ -123,7 +123,7 @@ fn a_saved_run_that_is_too_large_for_a_play_can_be_run_and_searched() {
     let many_statements = "repeat 60000: reset counters\n".repeat(2);
     for body in [writes, many_statements] {
         let play = format!("cluster 3\nelect s1\ntick 5\n{body}");
-        let session = format!("{}\n{play}", granary::session::saved::journal::MAGIC);
+        let session = format!("{}\n{play}", granary::session::journal::MAGIC);
         for (text, is_accepted) in [(play, false), (session, true)] {
             for command in [&["run", "-"][..], &["find", "leader s1", "-"]] {
                 let output = crate::support::cli::run_with(command, text.as_bytes());

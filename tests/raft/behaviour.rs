@@ -4,8 +4,9 @@ use granary::check::Invariant;
 use granary::fuzz::{Alarm, FuzzOptions, LivenessGoal, StopCondition, run_seed};
 use granary::node::{Behaviour, RuleName, Rules};
 use granary::play::parse_play;
-use granary::session::saved::journal::{MAGIC, whole_text};
+use granary::session::journal::MAGIC;
 use granary::session::saved::saving::play_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{BUDGET, NoObserver, Simulation, Verdict, run_play};
 
 /// The first behaviour promotes a learner that is down, which leaves two voters.

@@ -9,7 +9,7 @@ use granary::cluster::Setup;
 use granary::follow::read_frame;
 use granary::follow::record::HEADER;
 use granary::serve::Recording;
-use granary::session::saved::journal::FileChange;
+use granary::session::journal::FileChange;
 use granary::session::{NoObserver, Simulation};
 use std::fs;
 use std::path::PathBuf;
@@ -88,8 +88,8 @@ fn a_run_that_is_larger_than_memory_drops_its_oldest_steps() {
         recording.simulation("granary", memory, None)
     };
     let (whole, end) = (open(1 << 30), open(3 << 20));
-    assert_eq!(whole.dropped_steps_notice(), None);
-    assert!(end.dropped_steps_notice().is_some());
+    assert_eq!(whole.servers().dropped_steps_notice(), None);
+    assert!(end.servers().dropped_steps_notice().is_some());
 }
 
 #[test]

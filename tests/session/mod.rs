@@ -1,4 +1,6 @@
-//! The course without a screen: lessons and practice problems.
+//! The session without a screen: lessons, practice problems, pages and chaos.
 
+pub mod chaos;
 pub mod lessons;
+pub mod pages;
 pub mod practice;

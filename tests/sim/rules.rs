@@ -12,7 +12,7 @@ use granary::ids::Tick;
 use granary::node::rules::Rule;
 use granary::node::{RULES, RuleName};
 use granary::play::{Half, Instruction, Play, Run, Script, Statement, parse_play};
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{
     BUDGET, NoObserver, RULE_PLAYS, Simulation, StatementOutcome, Verdict, run_play,
 };
@@ -149,7 +149,7 @@ fn a_rules_play_shows_only_the_notes_for_the_rules_in_force() {
             guard.count();
             let said = simulation.run_until_idle();
             assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
-            seen.extend(simulation.page_text().map(str::to_owned));
+            seen.extend(simulation.pages().text().map(str::to_owned));
         }
         let Some(Instruction::Note(note)) = last(half) else {
             panic!("each half has a note of its own");

@@ -12,7 +12,7 @@ const UNBOUNDED_CALLS: [&str; 9] = [
     "analysis_after(",
     ".what_if(",
     ".what_if_line(",
-    "simulation.is_possible(",
+    "simulation.explainer().is_possible(",
 ];
 
 /// Drawing does look ahead on copies, but only by asking `explain` or the session a question whose work is limited, such

@@ -6,7 +6,7 @@ use granary::ids::{Index, NodeId};
 use granary::play::pointing::without_pointing;
 use granary::play::print::statement_text;
 use granary::play::{Instruction, Play, parse_play};
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{Simulation, all_shipped};
 
 /// The logs have room for the tags of this many phrases.

@@ -186,7 +186,7 @@ fn one_file_reads_the_prose_of_a_play() {
     ];
     assert_eq!(Vec::from_iter(files_with(&for_keywords)), ["view_model/prose.rs"]);
     assert_eq!(
-        Vec::from_iter(files_with(&[".page_text(", ".text_at(", ".what.words("])),
+        Vec::from_iter(files_with(&[".pages().text(", ".text_at(", ".what.words("])),
         [
             "features/lesson/draw.rs",
             "features/lesson/mod.rs",

@@ -248,7 +248,7 @@ fn the_steps_to_each_text_are_animated() {
     while tab.window.app.simulation.narrator().next_statement().is_some() {
         guard.count();
         tab.page.0.borrow_mut().now += 3_000_000;
-        let texts = tab.window.app.simulation.text_counts();
+        let texts = tab.window.app.simulation.pages().counts();
         let before = tab.window.app.simulation.history().here();
         let mut wait = tab.window.take_turn(PGDN.as_bytes());
         let is_seen = tab.window.app.simulation.narrator().is_playing_to_text();
@@ -497,7 +497,7 @@ fn a_link_from_any_page_of_a_play_opens_that_page() {
             let linked = Tab::open(&tab.copy_link());
             let facts = |tab: &Tab| {
                 let simulation = &tab.window.app.simulation;
-                (simulation.page(), simulation.text_counts(), simulation.view().trace_hash())
+                (simulation.page(), simulation.pages().counts(), simulation.view().trace_hash())
             };
             assert!(
                 facts(&tab).0.is_none() || facts(&linked) == facts(&tab),

@@ -151,6 +151,6 @@ fn one_undo_takes_back_an_action_together_with_its_takeover() {
         let mut window = following();
         deliver_news(&mut window, 5, News::default()).keys(keys).sees("SIMULATED");
         window.keys("u").misses("SIMULATED");
-        assert!(window.app.simulation.is_live(), "{keys}");
+        assert!(window.app.simulation.servers().is_live(), "{keys}");
     }
 }

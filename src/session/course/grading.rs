@@ -10,11 +10,7 @@
 //! continues from the model, and the part says so by beginning with `back hand-in`.
 
 mod hand_out;
-mod origin;
-mod writing;
-
-pub use writing::best_hand_in;
-pub(crate) use writing::{Standing, has_solved_task};
+pub(in crate::session) mod origin;
 
 use super::pipelined;
 use crate::raft::node::event::words;
@@ -31,11 +27,11 @@ use std::cmp::Reverse;
 use std::fmt;
 
 /// The mark before the student's own steps.
-const HAND_IN: &str = "hand-in";
+pub(in crate::session) const HAND_IN: &str = "hand-in";
 /// The mark with which a student claims that the goal cannot be reached.
-const IMPOSSIBLE: &str = "impossible";
+pub(in crate::session) const IMPOSSIBLE: &str = "impossible";
 /// The note between two parts of a hand-in.
-const NEXT_PART: &str = "The next goal follows.";
+pub(in crate::session) const NEXT_PART: &str = "The next goal follows.";
 /// The budget of work for one goal of a hand-in, in server ticks and deliveries.
 const BUDGET: u64 = 1_000_000;
 
@@ -43,7 +39,7 @@ const BUDGET: u64 = 1_000_000;
 pub struct Exercise {
     play: Play,
     /// The indexes of the goals among the statements; at least one.
-    goals: Vec<usize>,
+    pub(in crate::session) goals: Vec<usize>,
     /// For a built-in exercise: the version that grades hand-ins made with pipelining.
     pipelined: Option<Box<Self>>,
 }
@@ -121,7 +117,7 @@ impl<'a> Part<'a> {
 
 /// Ranks the answers to one goal, from worst to best.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Achievement {
+pub(in crate::session) enum Achievement {
     Unsolved,
     /// Right and wrong claims rank the same. Otherwise a student could find out whether the claim is right by saving a
     /// hand-in.
@@ -237,7 +233,7 @@ impl Exercise {
     }
 
     /// What a hand-in for this exercise achieves for each goal that it covers.
-    fn achievements(&self, hand_in: &Play) -> Vec<Achievement> {
+    pub(in crate::session) fn achievements(&self, hand_in: &Play) -> Vec<Achievement> {
         let parts = Part::all_in(&hand_in.statements[mark_index(hand_in).unwrap_or(0)..]);
         let judgements = self.version_for(hand_in).judge_parts(&parts, Origin::ThisExercise);
         let achievement = |(part, judgement): (&Part<'_>, _)| match judgement {
@@ -359,12 +355,12 @@ fn overall(judgements: Vec<Judgement>) -> Judgement {
     Judgement::Reached(action_count)
 }
 
-fn task_at(play: &Play, goal: usize) -> Task<'_> {
+pub(in crate::session) fn task_at(play: &Play, goal: usize) -> Task<'_> {
     task(&play.statements, goal).expect("this is the index of a goal")
 }
 
 /// A task's model solution, as a student would hand it in.
-fn model_steps(play: &Play, goal: usize) -> Vec<Statement> {
+pub(in crate::session) fn model_steps(play: &Play, goal: usize) -> Vec<Statement> {
     let step = |statement: &Statement| match &statement.what {
         Instruction::Solve(step) => Some(Statement { what: (**step).clone(), ..*statement }),
         _ => None,
@@ -374,7 +370,11 @@ fn model_steps(play: &Play, goal: usize) -> Vec<Statement> {
 
 /// The statements that lead from the end of one task to the next goal. Texts and expectations are left out, because they
 /// describe the model solution.
-fn steps_between(play: &Play, previous: usize, goal: usize) -> impl Iterator<Item = &Statement> {
+pub(in crate::session) fn steps_between(
+    play: &Play,
+    previous: usize,
+    goal: usize,
+) -> impl Iterator<Item = &Statement> {
     use Instruction::{Act, Back, BackTo, Mark, Until};
     play.statements[task_at(play, previous).solution.end..goal].iter().filter(|statement| {
         let instruction = statement.what.under(play.setup.rules);

@@ -16,7 +16,7 @@
 
 use super::results::ProblemResult;
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
-use crate::session::story::narration::Texts;
+
 use crate::sim::play::statement::{Instruction, Play};
 use std::fmt::Write;
 use std::num::ParseIntError;
@@ -60,6 +60,15 @@ const SWAPPED_CHOICES: &[(&str, usize, usize, usize)] = &[
     ("snapshots", 1, 1, 0),
     ("be-a-server", 0, 1, 0),
 ];
+
+/// The reader's progress through a play: `told` out of `all` texts. The introduction does not count.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Texts {
+    /// How many texts have been shown. At a text, this is its number, from 1.
+    pub told: usize,
+    /// How many texts the play has; at least 1.
+    pub all: usize,
+}
 
 /// Progress in all lessons, challenges and practice problems.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

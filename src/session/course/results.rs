@@ -8,7 +8,7 @@
 //! Every problem keeps its line, because totals alone could not tell whether an answer has already been counted.
 
 use super::practice::Problem;
-use crate::session::story::narration::Texts;
+use super::progress::Texts;
 use std::fmt;
 
 /// What a student first did at a question. Choices are zero-based, but one-based in the file.
@@ -25,9 +25,9 @@ pub(crate) enum FirstTry {
 pub(crate) struct ProblemResult {
     pub(crate) problem: Problem,
     /// Tells apart the texts that different releases generate for one number.
-    pub(super) checksum: u32,
+    pub(in crate::session) checksum: u32,
     pub(crate) texts: Texts,
-    pub(super) tries: Vec<FirstTry>,
+    pub(in crate::session) tries: Vec<FirstTry>,
 }
 
 impl FirstTry {

@@ -1,9 +1,7 @@
-//! Collects and adds up a student's [`super::results`] in practice problems, and continues an unfinished problem.
+//! Collects and adds up a student's [`super::results`] in practice problems.
 
-use super::practice::{Problem, is_problem};
 use super::progress::CourseProgress;
 use super::results::{FirstTry, ProblemResult};
-use crate::session::Simulation;
 use crate::sim::play::Play;
 use crate::sim::play::print::statement_text;
 
@@ -49,35 +47,6 @@ impl Score {
 }
 
 impl ProblemResult {
-    /// The result in the open problem, once it has begun. A problem that a teacher has given another title has none,
-    /// because its questions may have been rearranged too.
-    pub(crate) fn of(simulation: &Simulation) -> Option<Self> {
-        // A session's guesses are restored last, so until then its questions would seem to be skipped.
-        let (open, _) = simulation.play().filter(|_| !simulation.is_opening())?;
-        let problem = Problem::with_title(&open.name).filter(|_| is_problem(&open.play))?;
-        let mut texts = simulation.text_counts().filter(|texts| texts.told > 0)?;
-        let tries = simulation.quiz().first_tries();
-        // A link can lead past questions. The problem must resume at the first of them.
-        let mut questions = simulation.quiz().questions().zip(&tries);
-        if let Some(((index, _), _)) = questions.find(|(_, it)| **it == FirstTry::Pending) {
-            texts.told = texts.told.min(simulation.narrator().texts_before(index + 1).count());
-        }
-        Some(Self { problem, texts, checksum: checksum(&open.play), tries })
-    }
-
-    /// Opens the problem at the furthest text that was read, with the guesses so far.
-    pub(crate) fn resume(&self) -> Simulation {
-        let mut simulation = Simulation::open(self.problem.open());
-        let questions: Vec<_> = simulation.quiz().questions().map(|(index, _)| index).collect();
-        for (question, first_try) in questions.into_iter().zip(&self.tries) {
-            if let FirstTry::Right(choice) | FirstTry::Wrong(choice) = first_try {
-                simulation.guess(question, *choice);
-            }
-        }
-        simulation.skip_to_text(self.texts.told);
-        simulation
-    }
-
     fn is_for_same_text(&self, other: &Self) -> bool {
         self.problem == other.problem && self.checksum == other.checksum
     }
@@ -142,7 +111,7 @@ impl CourseProgress {
 }
 
 /// Leaves out the header, whose title names the release even if the problem is the same.
-fn checksum(play: &Play) -> u32 {
+pub(in crate::session) fn checksum(play: &Play) -> u32 {
     let statements: Vec<_> = play.statements.iter().map(statement_text).collect();
     crc32fast::hash(statements.join("\n").as_bytes())
 }

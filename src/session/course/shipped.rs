@@ -4,7 +4,7 @@
 //! lesson's name is `lessons/` and its file's name without the number. A test compares these tables with the folders.
 
 use super::figures;
-use crate::session::simulation::OpenPlay;
+
 use crate::sim::play::{Play, parse_play};
 
 /// A play that comes with the program.
@@ -206,6 +206,16 @@ impl ShippedPlay {
             ..OpenPlay::titled(self.name, self.play()?)
         })
     }
+}
+
+/// An open play and its name.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OpenPlay {
+    /// Its title, or its file's name.
+    pub name: String,
+    pub play: Play,
+    /// Set if this is a built-in play.
+    pub shipped: Option<&'static ShippedPlay>,
 }
 
 impl OpenPlay {

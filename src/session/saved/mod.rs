@@ -1,15 +1,12 @@
-//! Converts runs to text and back. Nothing here touches a file.
+//! Converts a run to what a user keeps or passes on. Nothing here touches a file.
 //!
-//! - A *session* has every branch, and is saved continuously for `--last`. [`journal`] writes it, `restore` reads it,
-//!   `old_session` reads the old format, and `session_line` defines the lines.
-//! - A *saved run* is the current path alone, as a play that checks its own result. [`saving`] writes it, and
-//!   [`folding`] and [`repeating`] keep it short.
+//! A *saved run* is the current path alone, as a play that checks its own result: see [`saving`]. A *session* has every
+//! branch, and is saved continuously for `--last`: see [`super::journal`].
 
-pub mod folding;
-pub mod journal;
-pub(super) mod old_session;
-pub mod repeating;
-pub(super) mod restore;
+pub mod hand_in;
+#[cfg(feature = "tui")]
+pub(crate) mod page_link;
+#[cfg(feature = "tui")]
+mod problem_result;
 pub mod saving;
-mod session_line;
 mod shell;

@@ -1,47 +1,56 @@
 //! Saves a run (keys `W` and `y`) as a play that checks its own result, or as a shell command that recreates this
 //! moment.
 //!
-//! Both hold the instructions of the current path, shortened by [`super::folding`]. The play ends with `expect`
+//! Both hold the instructions of the current path, shortened by folding their ticks. The play ends with `expect`
 //! statements for the final state, so it also works as a test.
 
-use super::folding::folded;
-use super::journal::whole_text;
-use super::repeating;
-use super::session_line::FIRST_STATEMENT;
 use crate::raft::ids::Tick;
-use crate::raft::text::visible;
+use crate::raft::text::{starts_with_words, visible};
 use crate::session::course::shipped::ShippedPlay;
-use crate::session::finding::SearchResult;
+use crate::session::parts::finding::SearchResult;
+use crate::session::parts::journal::folding::folded;
+use crate::session::parts::journal::repeating;
+use crate::session::parts::journal::session_line::{
+    END_OF_TICK, FIRST_STATEMENT, savable, saved_statement,
+};
 use crate::session::reloading::has_user_work;
 use crate::session::simulation::Simulation;
-use crate::sim::cluster::{Action, EventBuffer, NodeView, Setup};
+use crate::sim::cluster::{EventBuffer, NodeView, Setup};
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::field::Field;
 use crate::sim::play::log_literal::LogLiteral;
-use crate::sim::play::names::is_mark;
 use crate::sim::play::print::{minimal_header_lines, saved_header};
 use crate::sim::play::run::Run;
 use crate::sim::play::statement::{
     FOUND_RUN_PREFIX, Instruction, STATEMENTS_MAX, TEXT_BYTES_MAX, text_bytes_max,
 };
-use crate::sim::play::verbs::{fits_header, instruction_text};
+use crate::sim::play::verbs::fits_header;
 use thiserror::Error;
 
 pub use super::shell::{in_shell_quotes, shell_word};
 
-pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
+const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
 const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
 /// The longest command that is offered, in bytes. Longer ones are impractical to paste into a shell or a chat.
 pub const LINE_BYTES_MAX: usize = 2000;
-/// Stands for `tick 0`, which the language lacks. The condition always holds, so this only finishes the current tick.
-pub(super) const END_OF_TICK: &str = "until s1 term>=0 max 0";
 const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can still resume here";
 /// The name of a mark that is not saved, but shows where the current moment lies in a longer run. No user can choose it.
 const CURRENT_MOMENT: &str = "";
 /// The longest log or store that an `expect` lists, in bytes. A longer log is checked by length, a longer store not at
 /// all.
 pub const EXPECTED_BYTES_MAX: usize = 1000;
+
+/// Whether this is the text of a saved run, or of one that a search or a test found.
+pub fn is_saved_run(text: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(text);
+    [SAVED_RUN_PREFIX, FOUND_RUN_PREFIX].iter().any(|prefix| starts_with_words(&text, prefix))
+}
+
+/// The whole run as the text of a session.
+pub fn whole_text(simulation: &Simulation) -> String {
+    simulation.state().whole_text()
+}
 
 /// The command line that brings back this very moment, quoted for the shell. `None` where it would be longer than
 /// [`LINE_BYTES_MAX`], or would hold characters that a terminal does not show.
@@ -187,7 +196,8 @@ impl Omission {
     fn of(saved: &Simulation, simulation: &Simulation) -> Option<Self> {
         let history = simulation.history();
         let has_branches = history.tree().branch_count() > 1;
-        let has_rest = saved.narrator().next_statement().is_some() && saved.saved_run().is_none();
+        let has_rest =
+            saved.narrator().next_statement().is_some() && saved.narrator().saved_run().is_none();
         let unfinished_play = saved.play().filter(|_| has_rest);
         if saved.history().is_at_start() && has_branches {
             Some(Self::Everything)
@@ -312,7 +322,7 @@ fn statements_without_notes(simulation: &Simulation) -> Result<Vec<String>, Save
 }
 
 /// The current path after its first `steps` steps, folded, with its notes if `with_notes`.
-pub(in crate::session) fn instructions_since(
+pub(super) fn instructions_since(
     simulation: &Simulation,
     steps: u64,
     with_notes: bool,
@@ -326,7 +336,7 @@ pub(in crate::session) fn instructions_since(
     let here = history.here();
     let first_record = history.tree().path(here.branch, steps, here.steps).next();
     let first_tick = first_record.map_or(Tick(0), |record| record.from.tick);
-    let path = history.spell_path_of_play(steps, with_notes, simulation.story.statements())?;
+    let path = history.spell_path_of_play(steps, with_notes, simulation.narrator().statements())?;
     Ok(folded(first_tick, path, keep_last))
 }
 
@@ -342,24 +352,6 @@ fn statement_texts(instructions: Vec<Instruction>) -> Vec<String> {
     statements
 }
 
-/// Converts an instruction to its saved form. Returns `None` for a mark whose name is not valid in a play.
-pub(in crate::session) fn savable(instruction: Instruction) -> Option<Instruction> {
-    match instruction {
-        Instruction::Mark(name) if !is_mark(&name) => None,
-        // A saved run is not a lesson, so all that remains of a goal is that it resets the counters.
-        Instruction::Goal(..) => Some(Instruction::ResetCounters),
-        instruction => Some(instruction),
-    }
-}
-
-/// The text of a [`savable`] instruction.
-pub(in crate::session) fn saved_statement(instruction: &Instruction) -> String {
-    match instruction {
-        Instruction::Act { action: Action::Tick(0), .. } => END_OF_TICK.to_owned(),
-        instruction => instruction_text(instruction),
-    }
-}
-
 /// The command line that opens a play at its end.
 pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
@@ -372,7 +364,7 @@ pub(crate) fn open_at_line(file: &str, line: u64) -> String {
 
 /// Whether the open play has a task. Only a session file can restore a task, because saved plays omit goals.
 pub fn has_task(simulation: &Simulation) -> bool {
-    simulation.story.statements().iter().any(|statement| statement.what.is_goal())
+    simulation.narrator().statements().iter().any(|statement| statement.what.is_goal())
 }
 
 /// The command that opens a built-in play at its current position. Returns `None` if the user has left the play, if the

@@ -42,8 +42,17 @@ pub(crate) enum SlidesError {
     Travel(#[from] TravelError),
 }
 
-/// Is called at the moment of each slide. The flag says whether the slide is a page of the projector.
-type Visitor<'a> = dyn FnMut(&mut Simulation, SlideKind, bool) -> Result<(), SlidesError> + 'a;
+/// How a slide is told apart from the one before it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Label {
+    /// It is a page of the projector, and has that page's number.
+    Number,
+    /// It lies between two pages, and adds a letter to the earlier one's number.
+    Letter,
+}
+
+/// Is called at the moment of each slide.
+type Visitor<'a> = dyn FnMut(&mut Simulation, SlideKind, Label) -> Result<(), SlidesError> + 'a;
 /// [`play::visit`] or [`run::visit`].
 type Visit = fn(Simulation, &mut Visitor<'_>) -> Result<(), SlidesError>;
 
@@ -63,17 +72,17 @@ pub(crate) struct SlideShow {
 impl SlideShow {
     /// The whole open play or saved run. If the user has left it, or there is none, this is [`Self::of_run`].
     pub(crate) fn of_play(simulation: &Simulation) -> Result<Self, SlidesError> {
-        if let Some(saved_run) = simulation.saved_run() {
+        if let Some(saved_run) = simulation.narrator().saved_run() {
             let mut copy = simulation.clone();
-            if let Some(end) = simulation.story.narrated_end().filter(|_| saved_run.is_on_path()) {
-                copy.go_to(end)?;
+            if saved_run.is_on_path() {
+                copy.go_to(saved_run.end())?;
             }
             return Self::of_run(copy);
         }
         let Some(open) = followed_play(simulation) else { return Self::of_run(simulation.clone()) };
         let mut copy = Simulation::open(open.clone());
         copy.set_bytes_max(simulation.history().bytes_max());
-        if copy.text_counts().is_some() {
+        if copy.pages().counts().is_some() {
             return Self::count(copy.clone(), play::visit, copy);
         }
         play::advance(&mut copy)?;
@@ -88,7 +97,7 @@ impl SlideShow {
         end.forget_return_mark();
         end.saved_focus.clear();
         let mut start = end.clone();
-        start.narrate_from_start()?;
+        start.narrate_from(0)?;
         let Some(tick) = end.milestones().first_kept_tick() else {
             return Self::count(end, run::visit, start);
         };
@@ -112,13 +121,13 @@ impl SlideShow {
         let mut page_count = 0;
         let mut repair_step_count = 0;
         let mut advice = String::new();
-        visit(source.clone(), &mut |simulation, kind, is_page| {
+        visit(source.clone(), &mut |simulation, kind, label| {
             if kind == SlideKind::RepairStep {
                 repair_step_count += 1;
                 return Ok(());
             }
             slide_count += 1;
-            page_count += usize::from(is_page);
+            page_count += usize::from(label == Label::Number);
             // A run that is cut here needs one more slide for its ending.
             if slide_count == SLIDES_MAX - 1 {
                 advice = advice_to_end_here(simulation);
@@ -144,14 +153,15 @@ impl SlideShow {
         let mut page_count = self.page_count;
         let mut extra_count = 0;
         let mut repair_steps_left = self.repair_steps_max;
-        (self.visit)(self.source.clone(), &mut |simulation, kind, is_page| {
+        (self.visit)(self.source.clone(), &mut |simulation, kind, label| {
             if kind == SlideKind::RepairStep {
                 let Some(left) = repair_steps_left.checked_sub(1) else { return Ok(()) };
                 repair_steps_left = left;
             }
-            if is_page {
+            if label == Label::Number {
                 // Which texts a play has can depend on the rules, so its pages cannot simply be counted.
-                let texts = simulation.text_counts().filter(|_| simulation.saved_run().is_none());
+                let texts =
+                    simulation.pages().counts().filter(|_| !simulation.narrator().is_saved_run());
                 (page, page_count) = texts.map_or((page + 1, page_count), |it| (it.told, it.all));
                 extra_count = 0;
             } else {
@@ -175,7 +185,7 @@ fn followed_play(simulation: &Simulation) -> Option<&OpenPlay> {
 fn advice_to_end_here(simulation: &Simulation) -> String {
     let tick = simulation.view().now().0.saturating_sub(1);
     match simulation.narrator().next_statement().map(|next| next.place.line) {
-        Some(line) if simulation.saved_run().is_none() => {
+        Some(line) if !simulation.narrator().is_saved_run() => {
             format!("split the play before line {line}")
         }
         Some(line) if tick == 0 => {
@@ -204,9 +214,10 @@ fn visit_moments(
     kind: &SlideKind,
     visitor: &mut Visitor<'_>,
 ) -> Result<(), SlidesError> {
+    let label = if *kind == SlideKind::Page { Label::Number } else { Label::Letter };
     for steps in step_counts {
         simulation.go_to(Moment { steps, ..end })?;
-        visitor(simulation, kind.clone(), *kind == SlideKind::Page)?;
+        visitor(simulation, kind.clone(), label)?;
     }
     Ok(())
 }

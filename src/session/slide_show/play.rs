@@ -1,9 +1,9 @@
 //! The slides of a play with texts: its pages, and the steps of the repairs between them.
 
-use super::{SlideKind, SlidesError, Visitor, visit_moments};
-use crate::session::course::practice::is_problem;
+use super::{Label, SlideKind, SlidesError, Visitor, visit_moments};
+
 use crate::session::milestones::{Kind, Milestone};
-use crate::session::{NextText, Page, Simulation, StatementOutcome};
+use crate::session::{NextText, Simulation, StatementOutcome};
 use crate::sim::history::Moment;
 use crate::sim::play::statement::Instruction;
 use crate::sim::play::verbs::instruction_text;
@@ -22,33 +22,28 @@ pub(super) enum Stop {
 
 pub(super) fn visit(mut play: Simulation, visitor: &mut Visitor<'_>) -> Result<(), SlidesError> {
     loop {
-        let position = play.story.position();
+        let position = play.play().map_or(0, |(_, position)| position);
         // The projector does not animate the steps that set the scene.
         let is_animated = position > 0 && !play.narrator().rewinds_before_next_text();
         let solution = solution(&play).map(SlideKind::Solution);
         let stop = advance(&mut play)?;
-        let is_page = stop == Stop::Text;
-        if is_animated && !keeps_events_secret(&play) {
-            visit_repair_steps(&play, position, is_page, visitor)?;
+        let label = if stop == Stop::Text { Label::Number } else { Label::Letter };
+        // The projector hides these events too.
+        let are_events_hidden = play.narrator().played_server().is_some()
+            || play.pages().last_secret_event() == Some(play.view().last_event());
+        if is_animated && !are_events_hidden {
+            visit_repair_steps(&play, position, stop == Stop::Text, visitor)?;
         }
         match (stop, solution) {
             (Stop::Text, solution) => {
-                visitor(&mut play, solution.unwrap_or(SlideKind::Page), is_page)?;
+                visitor(&mut play, solution.unwrap_or(SlideKind::Page), label)?;
             }
-            (Stop::Failure(why), _) => return visitor(&mut play, SlideKind::Failure(why), is_page),
+            (Stop::Failure(why), _) => return visitor(&mut play, SlideKind::Failure(why), label),
             // A solution gets a slide even if no text follows.
-            (Stop::End, Some(solution)) => return visitor(&mut play, solution, is_page),
+            (Stop::End, Some(solution)) => return visitor(&mut play, solution, label),
             (Stop::End, None) => return Ok(()),
         }
     }
-}
-
-/// Whether the reader plays one server, or the events set up a practice question and may be the answer to the next.
-fn keeps_events_secret(play: &Simulation) -> bool {
-    let Some((open, position)) = play.play() else { return false };
-    let mut done = open.play.statements[..position].iter().map(|statement| &statement.what);
-    matches!(done.rfind(|it| matches!(it, Instruction::Be(_))), Some(Instruction::Be(Some(_))))
-        || (is_problem(&open.play) && matches!(play.page(), Some(Page::Question(_))))
 }
 
 /// Visits the rejections and deletions since the play was at `position`, except one that the current page shows.
@@ -61,7 +56,7 @@ fn visit_repair_steps(
     let is_repair_step = |milestone: &&Milestone<'_>| {
         milestone.events.iter().any(|it| matches!(it.kind, Kind::Rejection | Kind::Deletion))
     };
-    for (start, end) in stretches(play, position) {
+    for (start, end) in play.narrator().stretches_since(position) {
         let milestones = play.milestones().up_to(end);
         let step_counts = milestones.iter().filter(is_repair_step).map(|it| it.steps);
         let is_on_page = |steps| is_at_page && play.history().is_at(Moment { steps, ..end });
@@ -72,22 +67,6 @@ fn visit_repair_steps(
         }
     }
     Ok(())
-}
-
-/// What the play has run since `position`, split at each `back`: the step count at the start of each part, and its end.
-fn stretches(play: &Simulation, position: usize) -> Vec<(u64, Moment)> {
-    let story = &play.story;
-    let mut stretches = Vec::new();
-    let mut start = story.moment_after(position - 1).steps;
-    for index in position..story.position() {
-        let instruction = story.statements()[index].what.under(play.view().rules());
-        if matches!(instruction, Some(Instruction::Back(_) | Instruction::BackTo(_))) {
-            stretches.push((start, story.moment_after(index - 1)));
-            start = story.moment_after(index).steps;
-        }
-    }
-    stretches.push((start, play.history().here()));
-    stretches
 }
 
 /// Runs the play to its next text.
@@ -125,7 +104,7 @@ fn run_to_next_page(simulation: &mut Simulation) -> Result<Option<StatementOutco
 /// The statements with which the play solves the current task.
 fn solution(simulation: &Simulation) -> Option<Vec<String>> {
     let attempt = simulation.attempt()?;
-    let statements = simulation.story.statements()[attempt.task.solution.clone()].iter();
+    let statements = simulation.narrator().statements()[attempt.task.solution.clone()].iter();
     let texts = statements.filter_map(|statement| match &statement.what {
         Instruction::Solve(what) => Some(instruction_text(what)),
         _ => None,

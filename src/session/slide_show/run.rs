@@ -1,6 +1,6 @@
 //! The slides of a run: its milestones, and how it ended.
 
-use super::{SlideKind, SlidesError, Visitor, visit_moments};
+use super::{Label, SlideKind, SlidesError, Visitor, visit_moments};
 use crate::session::feed::FEED_MAX;
 use crate::session::saved::saving::play_text;
 use crate::session::{At, OpenPlay, Simulation};
@@ -42,9 +42,9 @@ pub(super) fn visit(mut run: Simulation, visitor: &mut Visitor<'_>) -> Result<()
     }
     // The projector has a page for the end, but shows only two logs there if that is a step of a repair.
     let last = run.milestones().here();
-    let is_page = last.is_none();
+    let label = if last.is_none() { Label::Number } else { Label::Letter };
     if last.is_none_or(|last| last.events.iter().any(|it| it.repaired_follower().is_some())) {
-        visitor(&mut narrated(run)?, SlideKind::Ending, is_page)?;
+        visitor(&mut narrated(run)?, SlideKind::Ending, label)?;
     }
     Ok(())
 }

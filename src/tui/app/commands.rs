@@ -107,7 +107,7 @@ impl App {
                 });
             }
             MenuAction::ToggleChaos => {
-                let is_on = self.simulation.chaos.is_some();
+                let is_on = self.simulation.chaos().is_some();
                 let command = if is_on { Command::StopChaos } else { Command::StartChaos };
                 self.run_handler(|app| app.run_and_echo(command, "chaos"));
             }

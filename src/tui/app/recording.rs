@@ -24,8 +24,11 @@ const TEXT_FRAME_TENTHS: u32 = 45;
 /// Renders the current frame, with a longer duration if it has a text to read. If only the logs are shown, crops the
 /// frame to them.
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
-    let tenths =
-        if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
+    let tenths = if app.simulation.pages().is_at_text() {
+        TEXT_FRAME_TENTHS
+    } else {
+        STATEMENT_FRAME_TENTHS
+    };
     let medium = app.ui.display.set_medium(Medium::Picture);
     let frame = frame(app, size);
     app.ui.display.set_medium(medium);

@@ -2,7 +2,7 @@
 
 use crate::session::course::practice::Problem;
 use crate::session::course::shipped::numbered_lesson;
-use crate::session::{ShippedPlay, Simulation, given_state, shipped_play};
+use crate::session::{ShippedPlay, Simulation, shipped_play};
 use crate::tui::features::prompt::new_cluster;
 use crate::tui::features::{find, reload};
 use crate::tui::state::{App, OldRun, PromptKind, Run, is_worth_keeping};
@@ -87,7 +87,7 @@ impl App {
     #[must_use]
     pub(crate) fn return_to_earlier_run(&mut self, index: usize) -> Vec<&'static str> {
         let run = self.runs.take_earlier(index);
-        let (old_run, notice) = if given_state::is_what_if(&self.simulation) {
+        let (old_run, notice) = if self.simulation.narrator().is_what_if() {
             (OldRun::Leave, Some("L then u reopens the edited run"))
         } else if is_worth_keeping(&self.simulation) {
             (OldRun::Leave, Some("L then u reopens the run that you left"))

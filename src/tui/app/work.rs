@@ -3,8 +3,7 @@
 //! The simulation returns each outcome only once, so a feature that ran the work itself could lose an alarm. Features
 //! queue work, and call the methods here if they need it done at once.
 
-use crate::session::moments::MemoryFull;
-use crate::session::{OpenError, Simulation, StatementOutcome};
+use crate::session::{MemoryFull, OpenError, StatementOutcome};
 use crate::sim::follow::News;
 use crate::sim::history::TravelError;
 use crate::sim::play::print::statement_text;
@@ -74,7 +73,7 @@ impl App {
     /// Runs at most `steps` steps, letting chaos act before each tick. Stops before a step in which the played server
     /// has a choice.
     fn work_until_question(&mut self, steps: usize) -> Option<StatementOutcome> {
-        if !self.ui.role_play.may_ask() && self.simulation.chaos.is_none() {
+        if !self.ui.role_play.may_ask() && self.simulation.chaos().is_none() {
             return self.simulation.work(steps);
         }
         for _ in 0..steps {
@@ -167,7 +166,7 @@ impl App {
         // The run that follows the server processes may have been set aside to open a play.
         let earlier = self.runs.iter_mut().map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
-            let follows_servers = simulation.server_backlog().is_some();
+            let follows_servers = simulation.servers().backlog().is_some();
             if follows_servers {
                 return simulation.receive_server_news(activity);
             }
@@ -179,22 +178,22 @@ impl App {
     #[cfg(not(target_family = "wasm"))]
     pub(crate) fn is_backlog_full(&self) -> bool {
         let earlier = self.runs.iter().map(|run| &run.simulation);
-        earlier.chain([&self.simulation]).any(Simulation::is_backlog_full)
+        earlier.chain([&self.simulation]).any(|run| run.servers().is_backlog_full())
     }
 
     /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
-        let was_live = self.simulation.is_live();
+        let was_live = self.simulation.servers().is_live();
         self.simulation.set_replay_paused(answers::are_about_moment(self));
-        if self.simulation.is_live() {
+        if self.simulation.servers().is_live() {
             self.ui.status.schedule_expiry(self.now, self.simulation.view().leader());
         }
         let moment_before = self.simulation.history().here();
-        let notice_before = self.simulation.dropped_steps_notice();
+        let notice_before = self.simulation.servers().dropped_steps_notice();
         for alarm in self.simulation.replay_server_actions(REPLAY_BATCH) {
             self.report(alarm);
         }
-        let notice = self.simulation.dropped_steps_notice();
+        let notice = self.simulation.servers().dropped_steps_notice();
         if notice != notice_before
             && let Some(notice) = notice
         {
@@ -204,7 +203,8 @@ impl App {
             self.simulation.leave_servers();
             self.ui.status.warn(format!("{full}; open the folder again to follow its servers"));
         }
-        self.simulation.history().here() != moment_before || self.simulation.is_live() != was_live
+        self.simulation.history().here() != moment_before
+            || self.simulation.servers().is_live() != was_live
     }
 
     /// Reports that the run has stopped at its memory limit, and what to do about it.
@@ -241,7 +241,7 @@ impl App {
             StatementOutcome::Be(server) => role_play::play_as_server(self, server),
             StatementOutcome::SearchEnded(result) => find::note_result(self, &result),
             StatementOutcome::Holds(statement)
-                if self.ui.clock.is_running() || self.simulation.is_live() =>
+                if self.ui.clock.is_running() || self.simulation.servers().is_live() =>
             {
                 let tick = self.simulation.view().now();
                 self.ui.status.say(format!("held at tick {tick}: {}", statement_text(&statement)));
@@ -265,10 +265,11 @@ impl App {
         if count == 0 {
             return;
         }
-        let was_at_end = self.simulation.saved_run().is_some_and(|run| run.is_at_end());
+        let was_at_end = self.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end());
         let result = self.simulation.queue_auto_ticks(count);
         // Playback of a saved run stops where it was saved.
-        if !was_at_end && self.simulation.saved_run().is_some_and(|run| run.is_at_end()) {
+        if !was_at_end && self.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end())
+        {
             self.ui.clock.pause();
         }
         self.report_travel(result);

@@ -18,7 +18,7 @@ const EVENTS_SEARCHED_MAX: usize = 256;
 /// Returns a note for each voter that has refused a candidate whose log is behind, while the election is undecided.
 /// Each note has several wordings, longest first.
 pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<String>)> {
-    let Some(election) = simulation.undecided_election() else { return Vec::new() };
+    let Some(election) = simulation.explainer().undecided_election() else { return Vec::new() };
     let newest_first = simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
     let refusals: Vec<_> = newest_first
         .filter_map(|event| match event.fact {

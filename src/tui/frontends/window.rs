@@ -160,7 +160,7 @@ impl<D: Device> Window<D> {
     /// Replays some of the backlog from server processes.
     pub(super) fn replay_backlog(&mut self) {
         let start = self.device.now();
-        while self.app.simulation.server_backlog().is_some() {
+        while self.app.simulation.servers().backlog().is_some() {
             let has_changed = self.app.follow_servers();
             if !has_changed {
                 break;

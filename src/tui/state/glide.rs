@@ -6,7 +6,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageNumber;
 use crate::session::Simulation;
-use crate::session::story::scenes::{PlayPoint, Scene, SceneKind, scenes_to_text};
+use crate::session::scenes::{PlayPoint, Scene, SceneKind, scenes_to_text};
 use crate::sim::cluster::ClusterView;
 use std::collections::VecDeque;
 
@@ -95,7 +95,7 @@ pub(crate) struct ScenePacer {
 
 impl ScenePacer {
     pub(crate) fn start(now: u64, simulation: &Simulation, is_lecture: bool) -> Self {
-        let scenes = scenes_to_text(simulation);
+        let scenes = scenes_to_text(simulation.narrator());
         let tick_count = scenes.iter().filter(|scene| scene.kind == SceneKind::Tick).count() as u64;
         let duration = |scene: &Scene| match scene.kind {
             SceneKind::Wave(_) => WAVE_TIME,
@@ -122,7 +122,7 @@ impl ScenePacer {
     /// Begins the next scene if the play has reached it, and returns its animation.
     pub(crate) fn begin_scene(&mut self, now: u64, simulation: &Simulation) -> Option<Glide> {
         let (next, _) = self.scenes.front()?;
-        if PlayPoint::of(simulation) < next.at {
+        if PlayPoint::of(simulation.narrator()) < next.at {
             return None;
         }
         let (scene, end) = self.scenes.pop_front()?;

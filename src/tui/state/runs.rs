@@ -4,7 +4,7 @@
 //! runs are not on the stack, so that undo does not lead into them.
 
 use super::Ui;
-use crate::session::{Simulation, given_state, reloading};
+use crate::session::{Simulation, reloading};
 
 /// The most earlier runs that are kept, and the most left runs. The oldest is closed first.
 const RUNS_MAX: usize = 8;
@@ -19,7 +19,7 @@ pub(crate) struct Run {
 impl Run {
     /// Whether this run began with an edit of the run before it.
     pub(crate) fn is_edit(&self) -> bool {
-        given_state::is_what_if(&self.simulation) && self.ui.what_if.has_original_run()
+        self.simulation.narrator().is_what_if() && self.ui.what_if.has_original_run()
     }
 }
 
@@ -155,5 +155,5 @@ pub(crate) fn is_worth_keeping(simulation: &Simulation) -> bool {
         !simulation.narrator().is_in_play() && !simulation.history().is_at_start();
     is_outside_play
         || reloading::has_user_work(simulation)
-        || given_state::start_play(simulation).is_some()
+        || simulation.narrator().start_play().is_some()
 }

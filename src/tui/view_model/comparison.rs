@@ -75,7 +75,7 @@ impl Comparison {
         let voter_decisions: Vec<_> = if request.has_arrived {
             request.decisions().collect()
         } else if view.shows().explanations {
-            decisions(&view.simulation.if_delivered(request.flight.number)).collect()
+            decisions(&view.simulation.explainer().if_delivered(request.flight.number)).collect()
         } else {
             return None;
         };

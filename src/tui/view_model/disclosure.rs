@@ -70,8 +70,8 @@ impl Disclosure {
         let viewpoint = view.viewpoint();
         let sees_all = viewpoint.is_none();
         let explanations = !view.hides_answers;
-        let is_answer_pending = simulation.is_answer_pending();
-        let majority = explanations && !is_answer_pending && !simulation.is_question_next();
+        let is_answer_pending = simulation.pages().is_answer_pending();
+        let majority = explanations && !is_answer_pending && !simulation.pages().is_question_next();
         let around_question = Prose::around_question(view);
         let before_question = Prose::before_question(view);
         // A saved run looks as it did live, even if it has notes.
@@ -100,7 +100,7 @@ impl Disclosure {
             has_own_pages: has_texts,
             repair_keys: !has_texts
                 && ui.display.medium().has_keys()
-                && !simulation.saved_run().is_some_and(|run| run.is_on_path()),
+                && !simulation.narrator().saved_run().is_some_and(|run| run.is_on_path()),
             selection: ui.display.medium().slide().is_none(),
             zoom_hints: !is_lecture && (ui.display.medium().has_keys() || !ui.display.presents()),
             // A lesson shows no diagram unless the user opens one.

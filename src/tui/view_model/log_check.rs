@@ -382,7 +382,7 @@ impl LogChecks {
     ) -> Option<String> {
         let check =
             self.of_follower(follower).filter(|check| check.prev == prev && check.is_done)?;
-        let events = view.simulation.if_delivered(check.message);
+        let events = view.simulation.explainer().if_delivered(check.message);
         let leader = self.leader;
         // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
         if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {

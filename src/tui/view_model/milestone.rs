@@ -16,7 +16,7 @@ impl<'a> View<'a> {
     pub(crate) fn current_milestone(&self) -> Option<Milestone<'a>> {
         let simulation = self.simulation;
         let is_wanted = self.ui.stepping.goes_by_milestones()
-            || simulation.saved_run().is_some_and(|run| run.is_on_path());
+            || simulation.narrator().saved_run().is_some_and(|run| run.is_on_path());
         if !is_wanted
             || self.ui.clock.is_running()
             || self.playing_as.is_some()

@@ -24,7 +24,11 @@ pub(super) struct Prose<'a>(&'a str);
 impl<'a> Prose<'a> {
     /// The text on the screen, if the cluster is still at the moment that it describes.
     fn on_screen(view: &View<'a>) -> Option<Self> {
-        if is_text_shown(view) { view.simulation.text_for_current_moment().map(Self) } else { None }
+        if is_text_shown(view) {
+            view.simulation.pages().text_for_current_moment().map(Self)
+        } else {
+            None
+        }
     }
 
     /// The text that decides which messages and checks the panes stress. A question keeps the topic of the note before
@@ -32,19 +36,21 @@ impl<'a> Prose<'a> {
     pub(super) fn topic(view: &View<'a>) -> Option<Self> {
         match view.simulation.page()? {
             Page::Question(_) => Self::on_screen(view).and(Self::before_question(view)),
-            Page::Reply(_) if is_text_shown(view) => view.simulation.text_after_reply().map(Self),
+            Page::Reply(_) if is_text_shown(view) => {
+                view.simulation.pages().text_after_reply().map(Self)
+            }
             _ => Self::on_screen(view),
         }
     }
 
     /// The note before the open question, if both are about the same moment.
     pub(super) fn before_question(view: &View<'a>) -> Option<Self> {
-        view.simulation.text_before_question().map(Self)
+        view.simulation.pages().text_before_question().map(Self)
     }
 
     /// The current text, from the page before a question until its answer. It is empty at the question itself.
     pub(super) fn around_question(view: &View<'a>) -> Option<Self> {
-        view.simulation.text_around_question().map(Self)
+        view.simulation.pages().text_around_question().map(Self)
     }
 
     /// The texts that the play has passed, without its questions.

@@ -125,7 +125,7 @@ impl<'a> View<'a> {
 
     /// The term of a split vote, if there is one and it may be shown.
     pub(crate) fn split_vote(&self) -> Option<Term> {
-        let election = self.simulation.undecided_election()?;
+        let election = self.simulation.explainer().undecided_election()?;
         if self.shows().split_vote && election.is_split() { Some(election.term) } else { None }
     }
 }

@@ -15,7 +15,7 @@ use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
-use crate::session::{Page, Simulation, given_state};
+use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
@@ -90,7 +90,7 @@ impl<'a> View<'a> {
     ) -> Self {
         let App { ui, preferences, frame, runs, .. } = app;
         let facts = simulation.facts();
-        let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
+        let is_question_ahead = matches!(simulation.pages().ahead(), Some(Page::Question(_)));
         let played = ui.role_play.played().filter(|played| played.is_played());
         let playing_as = played.map(PlayedServer::role_play);
         Self {
@@ -175,7 +175,7 @@ impl<'a> View<'a> {
 
     /// Whether the run began with an edit of another run.
     pub(crate) fn is_what_if(&self) -> bool {
-        given_state::is_what_if(self.simulation)
+        self.simulation.narrator().is_what_if()
     }
 
     pub(crate) fn can_leave_edit(&self) -> bool {
@@ -423,7 +423,8 @@ impl<'a> View<'a> {
     /// Whether the user has gone back in time. Stepping through a saved run from its start does not count.
     pub(crate) fn has_gone_back(&self) -> bool {
         let simulation = self.simulation;
-        simulation.is_in_past() && !simulation.saved_run().is_some_and(|run| run.is_on_path())
+        simulation.is_in_past()
+            && !simulation.narrator().saved_run().is_some_and(|run| run.is_on_path())
     }
 
     /// Whether the open play has a statement to run next.
@@ -434,8 +435,9 @@ impl<'a> View<'a> {
     /// If a play has brought the run here in one step from text to text, returns the last event before that step.
     pub(crate) fn last_event_before_play_step(&self) -> Option<EventId> {
         let narrator = self.simulation.narrator();
-        let is_at_text =
-            self.simulation.is_at_text() && narrator.is_in_play() && !narrator.is_saved_run();
+        let is_at_text = self.simulation.pages().is_at_text()
+            && narrator.is_in_play()
+            && !narrator.is_saved_run();
         (is_at_text || narrator.is_playing_to_text())
             .then(|| narrator.last_event_of_previous_text())
     }

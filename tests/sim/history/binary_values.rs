@@ -10,8 +10,8 @@ use granary::ids::Term;
 use granary::log::wire::put_command;
 use granary::play::{Play, parse_play, print};
 use granary::rng::{Purpose, SeededRng};
-use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::saved_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{At, OpenPlay, Simulation};
 
 /// Mixes random bytes with words and characters that mean something in a play.

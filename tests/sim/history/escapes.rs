@@ -7,7 +7,7 @@ use granary::cluster::action::Request;
 use granary::play::print::{play_text as printed, quoted};
 use granary::play::{Instruction, parse_play};
 use granary::session::Simulation;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::saved::saving::{crash_report, play_text};
 
 fn assert_is_printable(text: &str) {

@@ -11,11 +11,11 @@ use granary::cluster::{ClusterView, Setup};
 use granary::ids::{NodeId, Tick};
 use granary::play::statement::STATEMENTS_MAX;
 use granary::play::{Play, parse_play, state_line};
-use granary::session::saved::journal::FileChange;
+use granary::session::OpenPlay;
+use granary::session::journal::FileChange;
 use granary::session::saved::saving::{
     LINE_BYTES_MAX, SaveError, crash_report, in_shell_quotes, play_text, replay_line, saved_text,
 };
-use granary::session::simulation::OpenPlay;
 use granary::session::{
     At, BUDGET, Failure, NoObserver, Run, ShippedPlay, Simulation, StatementOutcome, Verdict,
     run_play, shipped_play,
@@ -706,13 +706,13 @@ fn a_restored_play_continues_where_it_was_left() {
 fn a_restored_lecture_is_at_the_same_text() {
     let mut simulation = shipped_play("lecture").and_then(ShippedPlay::open).map(Simulation::open);
     let simulation = simulation.as_mut().expect("it is there");
-    let all = simulation.text_counts().expect("it has texts").all;
+    let all = simulation.pages().counts().expect("it has texts").all;
     for number in (1..=all).step_by(8).chain([all]) {
         simulation.skip_to_text(number);
         let again = restored(simulation);
         assert_eq!(
-            (again.page(), again.text_counts()),
-            (simulation.page(), simulation.text_counts())
+            (again.page(), again.pages().counts()),
+            (simulation.page(), simulation.pages().counts())
         );
     }
 }
@@ -861,7 +861,7 @@ fn following_real_servers_pauses_in_the_past_and_resumes_at_the_end() {
         let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
         simulation.receive_server_news(News { actions, ..News::default() });
         simulation.replay_server_actions(usize::MAX);
-        (simulation.view().now().0, simulation.is_live(), simulation.server_backlog())
+        (simulation.view().now().0, simulation.servers().is_live(), simulation.servers().backlog())
     };
     assert_eq!(live(&mut simulation, 5), (5, true, Some(0)));
     simulation.tick_back().expect("there is a moment before");
@@ -879,7 +879,7 @@ fn following_real_servers_for_long_keeps_memory_and_session_size_bounded() {
     use granary::cluster::Action;
     use granary::cluster::action::{NodeAction, NodeSelector};
     use granary::follow::News;
-    use granary::session::saved::journal::{FileChange, folder_of_servers};
+    use granary::session::journal::{FileChange, folder_of_servers};
     let mut simulation = Simulation::new(Setup { sync_ticks: 1_000_000, ..Setup::default() });
     simulation.join_servers("/granary");
     let on = |node: u64, action| Action::Node(NodeSelector::These(vec![NodeId(node)]), action);
@@ -905,7 +905,10 @@ fn following_real_servers_for_long_keeps_memory_and_session_size_bounded() {
             assert_eq!(folder_of_servers(&text), Some("/granary"));
             written += text.len();
         }
-        assert_eq!((simulation.view().now().0, simulation.is_live()), ((second + 1) * 1000, true));
+        assert_eq!(
+            (simulation.view().now().0, simulation.servers().is_live()),
+            ((second + 1) * 1000, true)
+        );
     }
     assert!(most < 100 << 20, "{most} bytes");
     assert!(written < 1000, "{written} bytes");
@@ -913,7 +916,7 @@ fn following_real_servers_for_long_keeps_memory_and_session_size_bounded() {
     let end = simulation.history().here();
     simulation.go_to_tick(Tick(25_000)).expect("it is kept");
     assert_eq!(simulation.view().now(), Tick(25_000));
-    assert!(simulation.is_away_from_servers());
+    assert!(simulation.servers().is_away());
     simulation.return_to_servers().expect("there is a way back");
     assert_eq!(simulation.history().here(), end);
     assert!(play_text(&simulation, "night").is_err(), "nobody knows how it began");

@@ -18,7 +18,7 @@ use granary::cluster::{ClusterView, Setup};
 use granary::explain::why::Answer;
 use granary::ids::NodeId;
 use granary::play::parse_play;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{Page, ShippedPlay, Simulation, shipped_play};
 use granary::transport::MessageNumber;
 use granary::tui::app::frame;

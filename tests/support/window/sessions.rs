@@ -3,8 +3,9 @@
 use crate::support::window::TestWindow;
 use granary::explain::explain;
 use granary::play::parse_play;
-use granary::session::saved::journal::{FileChange, whole_text};
+use granary::session::journal::FileChange;
 use granary::session::saved::saving::play_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{At, OpenPlay, Simulation};
 
 /// Checks that the session and the saved play both lead to the window's moment.

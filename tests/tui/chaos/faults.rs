@@ -7,8 +7,8 @@ use crate::support::window::scenarios::chaos;
 use crate::support::window::sessions::{assert_is_reproduced, write_session};
 use granary::cluster::event::Cause;
 use granary::play::parse_play;
-use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::play_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{At, OpenPlay, Simulation};
 use granary::tui::features::chaos::start as start_chaos;
 
@@ -192,7 +192,9 @@ fn an_action_that_was_undone_is_no_longer_reported() {
 fn a_restored_session_tells_its_actions_from_those_of_the_user() {
     let authors = |simulation: &Simulation| -> Vec<_> {
         let by_hand = simulation.feed().newest_first().filter(|it| it.cause == Cause::Hand);
-        by_hand.map(|it| [simulation.cause_in_words(it), simulation.explain(it).because]).collect()
+        by_hand
+            .map(|it| [simulation.explainer().cause_in_words(it), simulation.explain(it).because])
+            .collect()
     };
     let mut window = chaos(3, 4);
     let mut file = String::new();

@@ -9,7 +9,7 @@ use crate::support::window::frame_text::blank;
 use granary::cluster::Setup;
 use granary::cluster::action::{Action, Request, RequestTarget};
 use granary::play::{Instruction, Play, Statement};
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::tui::app::frame::frame_lines;
 use granary::tui::screen::draw::draw;
 use granary::tui::toolkit::input::{Input, Key, KeyCode};

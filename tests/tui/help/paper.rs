@@ -52,7 +52,7 @@ fn the_help_command_and_a_search_in_a_list_find_parts_of_the_paper() {
 fn a_term_opens_its_lesson_at_the_start() {
     let mut window = TestWindow::shipped("lessons/time");
     window.keys("PgDn PgDn ? MTBF Enter").misses("resumed at");
-    assert_eq!(window.app.simulation.text_counts().map(|texts| texts.told), Some(0));
+    assert_eq!(window.app.simulation.pages().counts().map(|texts| texts.told), Some(0));
 }
 
 #[test]

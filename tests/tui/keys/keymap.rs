@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::all_modes;
 use granary::cluster::Setup;
 use granary::play::parse_play;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{ShippedPlay, Simulation, shipped_play};
 use granary::tui::app::bindings::BINDINGS;
 use granary::tui::features::help::key_list::{HelpLine, help};

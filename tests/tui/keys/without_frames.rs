@@ -6,7 +6,7 @@ use crate::support::window::scenarios::{CONFLICT, SIZES, TWO_LEADERS, after};
 use crate::support::window::{SLICE, TestWindow, key};
 use granary::ids::NodeId;
 use granary::rng::{Purpose, SeededRng};
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{CHALLENGES, LESSONS};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key};

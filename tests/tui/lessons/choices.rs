@@ -6,7 +6,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, reading_text};
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Play, Question};
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{CourseProgress, LESSONS, OpenPlay, ShippedPlay, Simulation};
 
 /// How many percentage points a way of guessing may score above chance.

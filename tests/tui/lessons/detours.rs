@@ -113,7 +113,7 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
             if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {
                 continue;
             }
-            let texts = window.app.simulation.text_counts().expect("it has texts").told;
+            let texts = window.app.simulation.pages().counts().expect("it has texts").told;
             let told = window.view().trace_hash();
             let fault = crash_the_leader(&mut window);
             wrong.extend(fault.map(|fault| format!("{} {texts}: {fault}", play.name)));
@@ -130,7 +130,7 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
 fn lecture_at(words: &str) -> TestWindow {
     let mut window = TestWindow::shipped("lecture");
     let mut guard = LoopGuard::new("the text");
-    while !window.app.simulation.page_text().is_some_and(|text| text.contains(words)) {
+    while !window.app.simulation.pages().text().is_some_and(|text| text.contains(words)) {
         guard.count();
         assert!(
             window.app.simulation.narrator().next_statement().is_some(),

@@ -14,8 +14,9 @@ use granary::play::pointing::without_pointing;
 use granary::play::print::statement_text;
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::rng::{Purpose, SeededRng};
-use granary::session::course::grading::{Exercise, Judgement, best_hand_in};
+use granary::session::course::grading::{Exercise, Judgement};
 use granary::session::course::progress::CourseProgress;
+use granary::session::saved::hand_in::best_hand_in;
 use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped};
 use granary::tui::features::saving;
 use granary::tui::screen::screen_reader::screen_reader_text;
@@ -47,7 +48,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         let page_told = page_state(&window);
         assert_ne!(pages.last(), Some(&page_told), "{}: PgDn does nothing", play.name);
         pages.push(page_told);
-        let texts = window.app.simulation.text_counts().expect("it has texts");
+        let texts = window.app.simulation.pages().counts().expect("it has texts");
         if page != Page::Introduction {
             window.sees(&format!("{} of {}", texts.told, texts.all));
         }
@@ -340,9 +341,9 @@ fn a_shown_solution_is_not_replayed_as_the_students_own() {
 #[test]
 fn pressing_page_down_again_at_the_end_opens_the_next_lesson() {
     let mut window = TestWindow::shipped("lessons/first-election").sized(80, 24);
-    let texts = window.app.simulation.text_counts().expect("it has texts").all;
+    let texts = window.app.simulation.pages().counts().expect("it has texts").all;
     window.press_until("PgDn", |it| {
-        it.app.simulation.text_counts().expect("it has texts").told >= texts
+        it.app.simulation.pages().counts().expect("it has texts").told >= texts
     });
     // Statements may follow the last text.
     window.keys("PgDn");
@@ -367,7 +368,7 @@ fn the_text_stays_in_place_while_the_play_advances() {
         // To a text, to a question, and to the first text with another pane below it.
         for (number, key) in [(3, "b"), (5, "PgDn"), (14, "PgDn")] {
             window.press_until("PgDn", |it| {
-                it.app.simulation.text_counts().expect("it has texts").told >= number
+                it.app.simulation.pages().counts().expect("it has texts").told >= number
             });
             let before = window.layout();
             window.press_and_step(key, 3).sees(&format!("{number} of 19"));
@@ -553,7 +554,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     window.sees("2 First election").sees("s5, whose timer shows 3").keys("b");
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
-    let number = window.app.simulation.text_counts().expect("it has texts").told;
+    let number = window.app.simulation.pages().counts().expect("it has texts").told;
     let mut guard = LoopGuard::new("the restart");
     while !window.keys("R").status_line().contains("started again") {
         guard.count();
@@ -577,7 +578,7 @@ fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     // The first question of this lesson is answered only some texts later.
     window.line("open lessons/log-conflict-repair");
     let mut guard = LoopGuard::new("the text");
-    while window.app.simulation.text_counts().expect("it has texts").told < 10 {
+    while window.app.simulation.pages().counts().expect("it has texts").told < 10 {
         guard.count();
         let is_question = matches!(window.app.simulation.page(), Some(Page::Question(_)));
         window.keys(if is_question { "a" } else { "PgDn" });

@@ -5,7 +5,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, reading_text};
 use crate::support::window::sessions::write_session;
 use granary::play::statement::ANSWER_LETTERS;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{CourseProgress, Page, Simulation};
 
 /// It was left at the second of its five questions.

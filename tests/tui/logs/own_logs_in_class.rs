@@ -6,7 +6,7 @@ use crate::support::window::live::{LiveWindow, SECOND};
 use granary::exam::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 
 fn quiz(text: &str) -> TestWindow {
     let mut window = TestWindow::of(5).sized(80, 24);

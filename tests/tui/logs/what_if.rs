@@ -9,7 +9,7 @@ use granary::ids::NodeId;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::Simulation;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 
 /// s1 leads term 1. s3 lacks the last write, and s5 is down.
 fn lecture() -> TestWindow {

@@ -4,9 +4,9 @@ use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::play::parse_play;
+use granary::session::OpenPlay;
+use granary::session::saved::saving::is_saved_run;
 use granary::session::saved::saving::saved_text;
-use granary::session::simulation::OpenPlay;
-use granary::session::story::auto_narration::is_saved_run;
 use granary::session::{At, Simulation};
 use granary::tui::features::saving;
 

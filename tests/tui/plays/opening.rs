@@ -3,8 +3,8 @@
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::with_stored_key;
 use granary::play::parse_play;
+use granary::session::OpenPlay;
 use granary::session::Simulation;
-use granary::session::simulation::OpenPlay;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Key, KeyCode};
 
@@ -75,7 +75,7 @@ fn a_play_without_texts_names_the_key_for_its_next_line() {
 
 #[test]
 fn work_continues_an_opening_and_reports_its_failure() {
-    use granary::session::opening::At;
+    use granary::session::At;
     use granary::session::simulation::StatementOutcome;
     let opening = |play: &str| {
         let mut simulation = TestWindow::playing(play).app.simulation;

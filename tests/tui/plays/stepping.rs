@@ -45,24 +45,26 @@ fn a_play_advances_by_statement_and_a_text_needs_no_extra_key() {
 }
 
 fn text(window: &TestWindow) -> Option<String> {
-    window.app.simulation.page_text().map(str::to_owned)
+    window.app.simulation.pages().text().map(str::to_owned)
 }
 
 #[test]
 fn page_keys_step_through_every_shipped_play_and_back() {
     for play in SHIPPED {
         let mut window = TestWindow::shipped(play.name);
-        let all = window.app.simulation.text_counts().expect("it has texts").all;
+        let all = window.app.simulation.pages().counts().expect("it has texts").all;
         let mut told = Vec::new();
         // The introduction comes first, and is not counted.
         for number in 0..=all {
-            let texts = window.app.simulation.text_counts().expect("it has texts");
+            let texts = window.app.simulation.pages().counts().expect("it has texts");
             assert_eq!((texts.told, texts.all), (number, all), "{}", play.name);
-            assert!(window.app.simulation.is_at_text(), "{}: {number}", play.name);
+            assert!(window.app.simulation.pages().is_at_text(), "{}: {number}", play.name);
             told.push((text(&window), window.view().trace_hash()));
             window.keys("PgDn");
         }
-        for before in told.iter().rev().skip(usize::from(window.app.simulation.is_at_text())) {
+        for before in
+            told.iter().rev().skip(usize::from(window.app.simulation.pages().is_at_text()))
+        {
             window.keys("PgUp");
             assert_eq!((text(&window), window.view().trace_hash()), *before, "{}", play.name);
         }

@@ -25,7 +25,7 @@ fn narration_between_texts_uses_no_abbreviations() {
 fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
     let mut window = TestWindow::shipped("lessons/when-is-a-write-done");
     window.press_until("PgDn", |it| {
-        it.app.simulation.text_counts().is_none_or(|texts| texts.told >= 6)
+        it.app.simulation.pages().counts().is_none_or(|texts| texts.told >= 6)
     });
     window.sees("must write #1 to disk first").sees("s2 s3 s4 s5 are writing #1 to disk");
 }

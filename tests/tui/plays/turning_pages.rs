@@ -31,7 +31,7 @@ fn saved_run() -> Simulation {
     window.line("elect s1; settle; submit set x 1; settle");
     let text = saved_text(&window.app.simulation, "run").expect("it can be saved");
     let mut simulation = TestWindow::playing(&text).app.simulation;
-    simulation.open_at(granary::session::opening::At::StartWithStory);
+    simulation.open_at(granary::session::At::StartWithStory);
     simulation
 }
 

@@ -3,7 +3,7 @@
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::{Page, Simulation};
 use granary::tui::features::presenter;
 
@@ -22,7 +22,7 @@ const MINUTE: u64 = 60_000_000;
 /// Advances to the text that contains `words`.
 fn go_to(words: &str, window: &mut TestWindow) {
     let mut guard = LoopGuard::new("the text");
-    while !window.app.simulation.page_text().is_some_and(|text| text.contains(words)) {
+    while !window.app.simulation.pages().text().is_some_and(|text| text.contains(words)) {
         guard.count();
         assert!(
             window.app.simulation.narrator().next_statement().is_some(),

@@ -33,10 +33,10 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
         }
         first_entries.extend(lines[2].find('1'));
         longest = longest.max(window.app.view().last_index().0);
-        let (Some(Page::Text(_)), Some(text)) = (page, window.app.simulation.page_text()) else {
+        let (Some(Page::Text(_)), Some(text)) = (page, window.app.simulation.pages().text()) else {
             continue;
         };
-        let has_stores = window.app.simulation.shows_stores();
+        let has_stores = window.app.simulation.pages().shows_stores();
         assert!(
             side_text(&shown, has_stores).contains(&*without_pointing(text)),
             "{text}\n{shown}"
@@ -77,7 +77,7 @@ fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
     window.press_until("PgDn", |it| {
-        it.app.simulation.page_text().is_some_and(|text| text.contains("One of the four"))
+        it.app.simulation.pages().text().is_some_and(|text| text.contains("One of the four"))
     });
     window.sees("│ x=2").sees("10  ▏1✓ x=1 ▏1✓ x=2");
     for size in [(79, 24), (72, 24)] {
@@ -165,7 +165,7 @@ fn a_small_window_shows_the_last_reply_in_full() {
         break question.choices.iter().filter_map(|one| one.reply.clone()).collect::<Vec<_>>();
     };
     window.app.ui.status.clear();
-    let begin = format!("A  ✓ {}", &window.app.simulation.page_text().expect("an answer")[..12]);
+    let begin = format!("A  ✓ {}", &window.app.simulation.pages().text().expect("an answer")[..12]);
     // The letter of the right answer is indented by one column.
     let column = usize::from(window.position_of(&begin).0) - 1;
     let shown = window.shown();

@@ -7,7 +7,7 @@ use crate::support::window::TestWindow;
 use granary::ids::NodeId;
 use granary::play::print;
 use granary::rng::{Purpose, SeededRng};
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 use granary::session::saved::saving::{replay_statements, saved_text};
 use granary::session::{Simulation, StatementOutcome};
 use granary::tui::state::LoopRequest;

@@ -272,7 +272,7 @@ fn a_reopened_role_play_lesson_keeps_its_score() {
     let mut window = TestWindow::of(3);
     window.keys("L 2 2 Enter PgDn PgDn a PgDn");
     window.press_until("PgDn", |it| {
-        it.app.simulation.text_counts().is_some_and(|texts| texts.told >= 2)
+        it.app.simulation.pages().counts().is_some_and(|texts| texts.told >= 2)
     });
     window.sees("you are s3: 1 of 1 right").keys("L 2 2 Enter").sees("2 of ");
     window.sees("you are s3: 1 of 1 right").keys("PgUp PgDn").misses("1 of 1 right");

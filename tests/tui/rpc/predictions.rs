@@ -142,8 +142,11 @@ fn entries_that_are_put_back_are_never_said_to_be_deleted() {
     let is_deletion = |it: &&ClusterEvent| matches!(it.fact, Fact::Node(Event::Truncated { .. }));
     let event = simulation.feed().newest_first().find(is_deletion).expect("s2 had a conflict");
     assert_eq!(simulation.explain(event).sentence(), "s2 deletes #2 (term 2)");
-    let deletion =
-        simulation.writes().why_deleted(event.node.expect("it is s2")).expect("it is known");
+    let deletion = simulation
+        .explainer()
+        .writes()
+        .why_deleted(event.node.expect("it is s2"))
+        .expect("it is known");
     assert_eq!(deletion.answer.question, "why did s2 delete #2?");
 }
 

@@ -226,7 +226,7 @@ fn only_old_sessions_are_deleted_from_their_folder() {
     let state = temp_folder();
     let folder = state.path().join("granary");
     fs::create_dir(&folder).expect("there is room for a folder");
-    let session = granary::session::saved::journal::MAGIC;
+    let session = granary::session::journal::MAGIC;
     let foreign =
         [("run-keep-this.txt", "Notes"), ("run-best.play", session), ("run-2026-1.play", "tick")];
     for (name, text) in foreign.into_iter().chain([("run-1-1.part", "")]) {
@@ -262,7 +262,7 @@ fn a_resumed_session_is_kept_for_as_long_as_its_reader_holds_it() {
     let state = temp_folder();
     let folder = state.path().join("granary");
     fs::create_dir(&folder).expect("there is room for a folder");
-    let session = granary::session::saved::journal::MAGIC;
+    let session = granary::session::journal::MAGIC;
     let path_of = |number: u64| folder.join(format!("run-1-{number}.play"));
     for number in 1..=25 {
         let mut file = fs::File::create(path_of(number)).expect("it can be created");

@@ -5,7 +5,7 @@ use crate::support::window::scenarios::after;
 use crate::support::window::sessions::{assert_is_reproduced, write_session};
 use granary::cluster::{NodeView, TraceHash};
 use granary::session::Simulation;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::saving::whole_text;
 
 fn demonstration(servers: u64) -> TestWindow {
     after(servers, "elect s2; settle; submit City=\"New York\"; tick")

@@ -227,7 +227,7 @@ fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
                     return reason.contains(&why.clause(from, to));
                 }
                 // For several servers, the reason begins with "they" or "their".
-                let of_all = view.simulation.explain_as(event, row.wording()).because;
+                let of_all = view.simulation.explainer().explain_as(event, row.wording()).because;
                 let because = if row.others.is_empty() || reason.contains(&of_all) {
                     &*of_all
                 } else {

@@ -101,7 +101,7 @@ fn counts_say_when_they_depend_on_majority_being_off() {
 fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     let mut window = TestWindow::shipped("figure-8");
     window.press_until("PgDn", |it| {
-        it.app.simulation.text_counts().is_none_or(|texts| texts.told >= 9)
+        it.app.simulation.pages().counts().is_none_or(|texts| texts.told >= 9)
     });
     window.size = (80, 28);
     let held = "s5 cannot advance its commitIndex yet";

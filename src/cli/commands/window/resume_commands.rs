@@ -88,7 +88,8 @@ fn command(
         return Some(open(path));
     }
     simulation
-        .folder_of_servers()
+        .servers()
+        .folder()
         .map(open)
         .or_else(|| saved_as.map(open_at_end))
         .or_else(|| line_in_play(simulation))

@@ -13,7 +13,7 @@ use crate::sim::play::print::{condition_text, header_text, statement_text, with_
 use crate::sim::play::statement::{Instruction, Statement};
 
 /// The start of a hand-in's `about`, before the title of its exercise.
-pub(super) const ABOUT_PREFIX: &str = "Handed in for ";
+pub(in crate::session) const ABOUT_PREFIX: &str = "Handed in for ";
 /// The prefix of the fingerprint, which is a `note` above `mark hand-in`. With any other kind of statement there,
 /// earlier releases would report that the hand-in does not begin like the exercise.
 const FINGERPRINT_PREFIX: &str = "The student's steps follow, for task ";
@@ -89,7 +89,7 @@ impl Exercise {
 
 /// The text of a note that identifies the first tasks of a play. It has a hash of all that affects grades: their starts,
 /// goals and limits.
-pub(super) fn fingerprint(play: &Play, goals: &[usize]) -> String {
+pub(in crate::session) fn fingerprint(play: &Play, goals: &[usize]) -> String {
     let mut lines = vec![start_text(play, goals[0])];
     for (number, &goal) in goals.iter().enumerate() {
         if let Some(&previous) = goals[..number].last() {

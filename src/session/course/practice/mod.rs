@@ -20,10 +20,10 @@ mod random;
 mod repair;
 mod votes;
 
+use super::shipped::OpenPlay;
 use crate::raft::ids::Term;
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::text::{in_quotes, visible};
-use crate::session::simulation::OpenPlay;
 use crate::sim::exam::{PRESET_SETTINGS, header};
 use crate::sim::explain::facts::log_tree::LogTree;
 use crate::sim::play::names::is_number;

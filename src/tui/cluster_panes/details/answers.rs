@@ -50,12 +50,12 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
 
 /// Predictions assume that only time passes. Says so if the clock would also bring an action.
 pub(super) fn add_caveat(view: &View<'_>, sheet: &mut Sheet) {
-    if let Some((action, tick)) = view.simulation.repeated_action() {
+    if let Some((action, tick)) = view.simulation.outlook().repeated_action() {
         let action = words::clipped(action.as_bytes(), ACTION_CHARS_MAX);
         sheet.text(format!(
             "(s repeats the recorded `{action}` at tick {tick}; these predictions ignore that)"
         ));
-    } else if view.simulation.chaos.is_some() {
+    } else if view.simulation.chaos().is_some() {
         sheet.text("(predictions leave out what chaos will do)");
     }
 }
@@ -92,7 +92,7 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let binding = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?;
-    if binding.is(BindingId::Tick) && view.simulation.repeated_action().is_some() {
+    if binding.is(BindingId::Tick) && view.simulation.outlook().repeated_action().is_some() {
         // The key alone would repeat that action.
         let fork = view.keymap.binding(BindingId::Fork);
         return Some(words::key_sequence([fork.shown(), binding.shown()]));

@@ -134,7 +134,8 @@ fn in_flight_sheet(view: &View<'_>, flight: &InFlight) -> Sheet {
     sheet.group("on the way");
     sheet.fact("sent", format!("tick {}", flight.sent));
     sheet.fact_with("arrives", format!("tick {}", flight.due), arrival_remark(view, flight));
-    if view.simulation.repeats_action_by(flight.due) || view.simulation.chaos.is_some() {
+    if view.simulation.outlook().repeats_action_by(flight.due) || view.simulation.chaos().is_some()
+    {
         answers::add_caveat(view, &mut sheet);
     }
     add_prediction(view, flight, &mut sheet);
@@ -174,7 +175,7 @@ fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
 
 /// Adds what the receiver would do if the message arrived now, worded as in the Why pane.
 fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
-    let (events, copy) = view.simulation.deliver_on_copy(flight.number);
+    let (events, copy) = view.simulation.explainer().deliver_on_copy(flight.number);
     if events.is_empty() {
         // The receiver is down or paused.
         return;
@@ -335,7 +336,7 @@ pub(crate) fn event(view: &View<'_>) -> Option<Sheet> {
     }
     sheet.group("when and how").fact("event", format!("{} of the run", event.id.0));
     sheet.fact("tick", event.tick.to_string());
-    sheet.fact("cause", view.simulation.cause_in_words(event));
+    sheet.fact("cause", view.simulation.explainer().cause_in_words(event));
     sheet.fact("kind", event.row().sentence);
     Some(sheet)
 }

@@ -10,7 +10,7 @@ use super::table::{Row, Table};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::{Entry, LogPosition};
 use crate::raft::node::{Role, Rules};
-use crate::session::why::facts_of;
+use crate::session::facts_of;
 use crate::sim::cluster::NodeView;
 use crate::sim::exam::{Answers, Logs, Outage};
 use crate::tui::cluster_panes::role;

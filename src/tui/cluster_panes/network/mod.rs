@@ -85,7 +85,7 @@ fn question_about_selection(view: &View<'_>) -> WhyQuestion {
 /// The event that put the selected message in flight.
 fn sending_event(view: &View<'_>) -> Option<ClusterEvent> {
     let selected = view.selected_message()?.number;
-    view.simulation.newest_event(&|event| match event.fact {
+    view.simulation.explainer().newest_event(&|event| match event.fact {
         Fact::Sent { number, .. } | Fact::Copied { number, .. } => number == selected,
         _ => false,
     })

@@ -80,7 +80,7 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
 
 /// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
 pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
-    if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos.is_some() {
+    if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos().is_some() {
         return None;
     }
     let situation = situation(view);
@@ -147,8 +147,8 @@ fn all_sentences<'a>(
 
 /// Describes the last random action of chaos mode. While the clock runs, this replaces the suggested keys.
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
-    let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
-    let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();
+    let (report, moment) = view.simulation.chaos()?.report()?;
+    let is_current = view.simulation.history().has_passed(moment) && !view.simulation.is_in_past();
     (view.ui.clock.is_running() && is_current).then_some(report)
 }
 

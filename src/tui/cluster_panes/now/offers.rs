@@ -162,7 +162,8 @@ fn has_next_milestone(view: &View<'_>, situation: Situation<'_>) -> bool {
         Situation::Write { entry: None, .. } => true,
         _ => Rest::of(view.cluster).is_some(),
     };
-    (!is_at_rest || view.simulation.chaos.is_some()) && view.simulation.has_next_milestone()
+    (!is_at_rest || view.simulation.chaos().is_some())
+        && view.simulation.outlook().has_next_milestone()
 }
 
 /// The offers that bring servers back or connect them again. If no key does that, a statement that ends some other fault.
@@ -183,7 +184,8 @@ fn has_digit(server: NodeId) -> bool {
 }
 
 fn follow(view: &View<'_>) -> Option<Offer> {
-    let server = unrepaired_server(view).filter(|it| view.simulation.has_next_message(*it))?;
+    let server =
+        unrepaired_server(view).filter(|it| view.simulation.outlook().has_next_message(*it))?;
     Some(Offer::on(server, BindingId::FollowServer, &format!("follow {server}")))
 }
 

@@ -103,7 +103,7 @@ fn equal_stores(view: &View<'_>) -> Vec<NodeSet> {
 
 /// Whether the user, or the current page of a play, has asked for this pane.
 fn is_asked_for(view: &View<'_>) -> bool {
-    view.ui.display.shows_stores() || view.simulation.shows_stores()
+    view.ui.display.shows_stores() || view.simulation.pages().shows_stores()
 }
 
 /// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.

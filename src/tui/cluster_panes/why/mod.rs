@@ -79,7 +79,7 @@ fn explain_event(view: &View<'_>, event: &ClusterEvent) -> Answer {
     let simulation = view.simulation;
     let causes = simulation.causes_of(event.id);
     let mut reasons = vec![reason_of(simulation, event)];
-    reasons.extend(simulation.writes().acknowledgement_text(event).map(Reason::plain));
+    reasons.extend(simulation.explainer().writes().acknowledgement_text(event).map(Reason::plain));
     reasons.extend(causes.iter().map(|cause| reason_of(simulation, cause)));
     let question = format!("why did this happen at tick {}?", event.tick);
     let answer = Answer { question, reasons, ..Answer::default() };
@@ -109,7 +109,9 @@ pub(crate) fn about_violation(view: &View<'_>, violation: &Violation) -> Answer 
 /// Describes the root of a chain of causes.
 pub(crate) fn origin(simulation: &Simulation, event: &ClusterEvent) -> String {
     match event.cause {
-        Cause::Hand | Cause::Tick | Cause::Request(_) => simulation.cause_in_words(event),
+        Cause::Hand | Cause::Tick | Cause::Request(_) => {
+            simulation.explainer().cause_in_words(event)
+        }
         Cause::Message(_) | Cause::Sync(_) => "its cause is too far back to look up".to_owned(),
     }
 }

@@ -29,6 +29,6 @@ fn advice_without_leader(app: &App) -> &'static str {
     }
     let should_wait = !app.ui.clock.is_running()
         && wait_for(view.cluster, is_event(None, EventKind::Leader))
-            .is_ok_and(|win| !app.simulation.repeats_action_by(win.event.tick));
+            .is_ok_and(|win| !app.simulation.outlook().repeats_action_by(win.event.tick));
     if should_wait { "; space lets the servers elect one" } else { "" }
 }

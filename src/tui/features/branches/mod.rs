@@ -5,7 +5,7 @@ pub(crate) mod draw;
 pub(crate) mod keys;
 pub mod state;
 
-use crate::session::why::facts_of;
+use crate::session::facts_of;
 use crate::sim::explain::facts::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
 use crate::tui::state::layout::below_heading;

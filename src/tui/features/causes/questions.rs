@@ -24,7 +24,7 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     if refusal.reasons.iter().any(|reason| reason.rule.is_some()) {
         answers.push(refusal);
     }
-    match simulation.writes().why_deleted(node) {
+    match simulation.explainer().writes().why_deleted(node) {
         // If the server has just lost entries, that is probably what the user wants to know about.
         Some(Deletion { answer, is_recent: true }) => answers.insert(0, answer),
         Some(Deletion { answer, is_recent: false }) => answers.push(answer),
@@ -66,7 +66,7 @@ pub(crate) fn ask(app: &mut App, why: Why) -> Result<(), String> {
 fn ask_about_write(app: &mut App, text: &str) -> Result<(), String> {
     let words = text.split_whitespace().map(|word| word.trim_end_matches('?'));
     let mut candidates = std::iter::once(text).chain(words);
-    let writes = app.simulation.writes();
+    let writes = app.simulation.explainer().writes();
     let Some(request) = candidates.find_map(|write| writes.last_write(write)) else {
         let write = text.split_whitespace().find(|word| word.contains('=')).unwrap_or(text);
         return Err(format!("no client has asked for {}", write.trim_end_matches('?')));

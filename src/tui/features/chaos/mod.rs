@@ -10,24 +10,24 @@ use crate::tui::state::{App, Pane};
 /// Starts the clock, with random faults and requests. The error says why that is not possible now.
 pub fn start(app: &mut App) -> Result<(), String> {
     check_available(app)?;
-    app.simulation.chaos = Some(Chaos::new(app.simulation.view()));
+    app.simulation.start_chaos();
     app.ui.clock.start();
     app.ui.status.say("chaos is on: space pauses, and :chaos turns it off");
     Ok(())
 }
 
 pub(crate) fn stop(app: &mut App) {
-    app.simulation.chaos = None;
+    app.simulation.stop_chaos();
     app.ui.status.say("chaos is off");
 }
 
 /// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
 pub(crate) fn run_before_tick(app: &mut App) {
-    if app.simulation.chaos.is_none() || !app.simulation.is_chaos_turn() {
+    if app.simulation.chaos().is_none() || !app.simulation.is_chaos_turn() {
         return;
     }
     if let Some(reason) = chaos_obstacle(&app.view()) {
-        app.simulation.chaos = None;
+        app.simulation.stop_chaos();
         app.ui.status.say(format!("chaos is off: it is not available {reason}"));
     }
     app.simulation.let_chaos_act();
@@ -35,10 +35,10 @@ pub(crate) fn run_before_tick(app: &mut App) {
 
 /// Says what chaos has done since the given moment, if anything.
 pub(crate) fn report_since(app: &mut App, since: Moment) {
-    let Some(Chaos { report: Some((report, moment)), .. }) = &app.simulation.chaos else {
+    let Some((report, moment)) = app.simulation.chaos().and_then(Chaos::report) else {
         return;
     };
-    let is_new = moment.steps > since.steps && app.simulation.history().has_passed(*moment);
+    let is_new = moment.steps > since.steps && app.simulation.history().has_passed(moment);
     // While the clock runs, the Now pane shows the report. Repeating it in the status line would hide the key
     // hints.
     let shows_now_pane =

@@ -15,9 +15,9 @@ pub(crate) fn run_or_pause(app: &mut App) {
     let is_stuck = view.leader().is_none()
         && view.flight_count() == 0
         && view.setup().node.election_ticks.is_none()
-        && app.simulation.chaos.is_none()
-        && app.simulation.repeated_action().is_none()
-        && !app.simulation.would_leave_story();
+        && app.simulation.chaos().is_none()
+        && app.simulation.outlook().repeated_action().is_none()
+        && !app.simulation.outlook().would_leave_story();
     if app.ui.clock.is_running() && is_stuck {
         app.ui.status.say(NO_TIMERS);
     }

@@ -4,10 +4,10 @@
 
 use super::{score, task_rows};
 use crate::raft::node::event::words::Wording;
-use crate::session::course::lesson::last_sentence;
+use crate::session::OpenPlay;
 use crate::session::course::practice;
-use crate::session::simulation::OpenPlay;
-use crate::session::story::surprises::{self, Remedy, Surprise};
+use crate::session::last_sentence;
+use crate::session::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::explain::weight::{is_deletion, is_worth_showing};
@@ -27,12 +27,12 @@ fn sheet(view: &View<'_>) -> Sheet {
 
 /// Like [`sheet`], but for the text that the play is animating towards.
 pub(crate) fn upcoming_sheet(view: &View<'_>) -> Sheet {
-    sheet_with_rows(view, rows_with_solution(view, view.simulation.page_ahead()))
+    sheet_with_rows(view, rows_with_solution(view, view.simulation.pages().ahead()))
 }
 
 fn sheet_with_rows(view: &View<'_>, rows: Vec<SheetRow>) -> Sheet {
     let simulation = view.simulation;
-    let progress = simulation.text_counts().map(|texts| (texts.told, texts.all));
+    let progress = simulation.pages().counts().map(|texts| (texts.told, texts.all));
     let counter = match progress {
         Some((current, total)) if simulation.page() == Some(Page::LeftStory) => {
             format!("left at {current} of {total}")
@@ -133,7 +133,7 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
         }
         Page::Own(_) => match view.current_milestone() {
             Some(milestone) => view.caption_with_remarks(&milestone),
-            None => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),
+            None => pointing_paragraphs(view, simulation.pages().text().unwrap_or_default()),
         },
         Page::Question(position) => question_rows(view, position),
         Page::Reply(position) => wrong_guess_rows(view, position),
@@ -158,7 +158,7 @@ fn default_introduction(open: &OpenPlay) -> &'static str {
 }
 
 fn saved_run_introduction(simulation: &Simulation) -> String {
-    let warning = match simulation.saved_run().and_then(|run| run.first_kept_tick()) {
+    let warning = match simulation.narrator().saved_run().and_then(|run| run.first_kept_tick()) {
         Some(tick) => {
             format!(" It is too long to show in full, so its events begin at tick {tick}.")
         }
@@ -238,15 +238,16 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
 /// The latest event during the animation to a text.
 fn animation_text(view: &View<'_>) -> String {
     let is_visible = |it: &ClusterEvent| is_worth_showing(it) && view.may_show(it);
-    let Some(newest) = view.simulation.newest_in_playback(is_visible) else {
+    let Some(newest) = view.simulation.narrator().newest_in_playback(is_visible) else {
         return "Watch what happens.".to_owned();
     };
     // A deletion is never the last event of its step, but always the main one.
     let deletion = view
         .simulation
+        .narrator()
         .newest_in_playback(|it| is_deletion(view.simulation, it) && it.cause == newest.cause);
     let event = deletion.unwrap_or(newest);
-    words::sentence(&view.simulation.explain_as(event, Wording::IN_FULL).sentence())
+    words::sentence(&view.simulation.explainer().explain_as(event, Wording::IN_FULL).sentence())
 }
 
 /// Repeats the question that the text at `position` answers, if it was asked much earlier.

@@ -1,6 +1,6 @@
 //! The pages of the open play, and moving between them. A page can be one of the [`questions`] or [`tasks`].
 //!
-//! The play's own logic and position are in [`crate::session::story::narration`]. Turning a page does not look for
+//! The play's own logic and position are in [`crate::session::Simulation`]. Turning a page does not look for
 //! violations.
 
 pub(crate) mod clicks;
@@ -13,7 +13,7 @@ pub mod state;
 mod task_rows;
 pub(crate) mod tasks;
 
-use crate::session::course::lesson::Attempt;
+use crate::session::Attempt;
 use crate::session::course::practice::Problem;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
@@ -84,7 +84,7 @@ fn select_server_named_in_text(app: &mut App) {
     if !is_text_of_play || app.ui.role_play.played().is_some() || narrator.is_saved_run() {
         return;
     }
-    let Some(text) = app.simulation.page_text() else { return };
+    let Some(text) = app.simulation.pages().text() else { return };
     let is_lecture = narrator.chapter().is_some();
     // In a lecture, the audience's suggestions are tried on the leader.
     let leader = app.simulation.view().leader().filter(|_| is_lecture);
@@ -100,12 +100,12 @@ pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
         return Ok(());
     }
     if app.simulation.narrator().is_saved_run() && !app.ui.has_unread_alarm_or_note() {
-        if !app.simulation.saved_run().is_some_and(|run| run.is_at_end()) {
+        if !app.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end()) {
             step_narration(app, Direction::Forward);
             return Ok(());
         }
         // The user may have carried on from the end, and gone back.
-        if app.simulation.replays_known_path() {
+        if app.simulation.outlook().replays_known_path() {
             return milestones::go_to_next(app);
         }
         return Err("this is the end of the saved run: N goes back, and s carries on".into());
@@ -137,7 +137,7 @@ fn start_playing_to_next_text(app: &mut App) {
     let attempt = app.simulation.attempt();
     let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
     let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
-    let is_before_first_text = app.simulation.text_counts().is_some_and(|texts| texts.told == 0)
+    let is_before_first_text = app.simulation.pages().counts().is_some_and(|texts| texts.told == 0)
         || app.simulation.narrator().rewinds_before_next_text();
     // Skip the animation before the first text, where it has no context, and if the user has just done the same thing.
     let skips_animation = is_before_first_text || (is_solved && !is_solved_differently);
@@ -170,7 +170,7 @@ fn describe_solution(app: &App, attempt: &Attempt<'_>) -> Option<String> {
         return Some(format!("Solved. The lesson continues with {}.", writes.join(" ")));
     }
     let is_last_page_next =
-        app.simulation.text_counts().is_some_and(|texts| texts.told + 1 >= texts.all);
+        app.simulation.pages().counts().is_some_and(|texts| texts.told + 1 >= texts.all);
     Some(if is_last_page_next {
         "Your way works too. This page shows the story's own solution, not your cluster.".to_owned()
     } else {
@@ -367,7 +367,7 @@ pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
 pub(crate) fn record_progress(app: &mut App) {
     let Some((open, _)) = app.simulation.play() else { return };
     let Some(lesson) = open.shipped else { return };
-    let Some(texts) = app.simulation.text_counts() else { return };
+    let Some(texts) = app.simulation.pages().counts() else { return };
     if !app.simulation.narrator().is_lesson() || texts.told == 0 {
         return;
     }

@@ -30,7 +30,7 @@ pub(crate) fn mention_unfinished_problem(app: &mut App) {
 /// The score, if the page is the last one of a practice problem.
 pub(super) fn text(view: &View<'_>) -> Option<String> {
     let simulation = view.simulation;
-    simulation.text_counts().filter(|texts| texts.told == texts.all)?;
+    simulation.pages().counts().filter(|texts| texts.told == texts.all)?;
     simulation.play().filter(|(open, _)| is_problem(&open.play))?;
     let tries = simulation.quiz().first_tries();
     let numbers = |is_listed: fn(FirstTry) -> bool| -> Vec<usize> {

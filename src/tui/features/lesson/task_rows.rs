@@ -1,6 +1,6 @@
 //! The rows below the text of a task: the student's progress, which keys are allowed, and the latest hint.
 
-use crate::session::course::lesson::Attempt;
+use crate::session::Attempt;
 use crate::session::{ClaimVerdict, TaskState};
 use crate::sim::play::print::action_text;
 use crate::tui::view_model::sheet::SheetRow;

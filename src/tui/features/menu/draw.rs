@@ -153,7 +153,7 @@ fn obstacle_if_down(node: NodeView<'_>) -> Obstacle {
 
 /// If chaos is unavailable, returns a phrase that says where, such as "in a task".
 pub(crate) fn chaos_obstacle(view: &View<'_>) -> Option<&'static str> {
-    if view.simulation.folder_of_servers().is_some() || view.is_replay() {
+    if view.simulation.servers().folder().is_some() || view.is_replay() {
         Some("with server processes")
     } else if view.simulation.attempt().is_some() {
         Some("in a task")
@@ -222,7 +222,7 @@ impl MenuBuilder<'_> {
         self.add_action(on_server(id, NodeAction::Wipe), "wipe its disk", about, None);
 
         if chaos_obstacle(self.view).is_none() {
-            let name = if self.view.simulation.chaos.is_some() {
+            let name = if self.view.simulation.chaos().is_some() {
                 "stop the random faults"
             } else {
                 "cause random faults"

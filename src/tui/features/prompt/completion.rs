@@ -91,7 +91,8 @@ pub(crate) fn file_candidates(app: &App, prompt: &Prompt) -> Vec<Candidate> {
 /// run's subject and tick.
 pub(crate) fn default_file_name(app: &App) -> String {
     let simulation = &app.simulation;
-    if let Some((name, is_unchanged)) = app.ui.saving.last_file(simulation.end_of_path_ahead()) {
+    if let Some((name, is_unchanged)) = app.ui.saving.last_file(simulation.outlook().end_of_path())
+    {
         return if is_unchanged { name.to_owned() } else { next_name(name) };
     }
     let subject = match simulation.play() {

@@ -103,7 +103,9 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
 fn examples(app: &App, verb: &Verb) -> String {
     let is_possible = |line: &&str| {
         let statements = app.simulation.parse(line).unwrap_or_default();
-        statements.first().is_some_and(|statement| app.simulation.is_possible(statement))
+        statements
+            .first()
+            .is_some_and(|statement| app.simulation.explainer().is_possible(statement))
     };
     let lines = verb.example.split([';', '\n']).map(str::trim);
     let possible = lines.filter(|line| line.starts_with(verb.word)).filter(is_possible).take(2);

@@ -66,7 +66,10 @@ pub(super) fn read_textbook_command(
         cluster.setup.presets.clone_from(&current.presets);
         cluster.own_logs.clone_from(&app.simulation.own_logs);
         cluster.description.push_str(", from the same logs");
-        cluster.start_play = given_state::start_play(&app.simulation)
+        cluster.start_play = app
+            .simulation
+            .narrator()
+            .start_play()
             .filter(|it| !it.statements.is_empty() || app.view().is_what_if())
             .cloned();
     } else if can_keep_logs && app.view().last_index().0 > 0 {

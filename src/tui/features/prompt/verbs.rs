@@ -20,7 +20,7 @@ pub(super) fn read_window_command(app: &App, line: &str) -> Option<Result<Comman
     let count = if rest.is_empty() { "1" } else { rest };
     let command = match (word.to_ascii_lowercase().as_str(), rest.to_ascii_lowercase().as_str()) {
         ("q" | "q!" | "qa" | "qa!" | "quit" | "exit", "") => Command::Quit,
-        ("chaos", "") if app.simulation.chaos.is_some() => Command::StopChaos,
+        ("chaos", "") if app.simulation.chaos().is_some() => Command::StopChaos,
         ("chaos", "" | "on" | "start") => Command::StartChaos,
         ("chaos", "off" | "stop") => Command::StopChaos,
         ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),

@@ -1,7 +1,7 @@
 //! Copies the command or the link that reopens this moment, and says what that leaves out.
 
 use crate::session::Page;
-use crate::session::course::page_link;
+use crate::session::saved::page_link;
 use crate::session::saved::saving::{replay_line, replay_statements};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::view_model::KeyResult;
@@ -48,7 +48,7 @@ pub(crate) fn copy_caveat(app: &App) -> &'static str {
         ""
     } else if app.simulation.attempt().is_some() {
         ", without the task"
-    } else if app.preferences.in_browser && app.simulation.is_at_text() {
+    } else if app.preferences.in_browser && app.simulation.pages().is_at_text() {
         ", without the page"
     } else {
         ""

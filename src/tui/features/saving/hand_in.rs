@@ -4,7 +4,8 @@
 //! free name is used. [`crate::session::course::grading`] produces the contents.
 
 use super::state::{PendingHandIn, PendingSave};
-use crate::session::course::grading::{Judgement, Standing, best_hand_in, has_solved_task};
+use crate::session::course::grading::Judgement;
+use crate::session::saved::hand_in::{Standing, best_hand_in, has_solved_task};
 use crate::tui::parsers::file_name::{self, PLAY_EXTENSION, is_file_name, slug};
 use crate::tui::parsers::path;
 use crate::tui::state::{App, LoopRequest};

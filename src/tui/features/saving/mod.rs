@@ -90,7 +90,7 @@ fn record_saved_play(app: &mut App, name: &str) {
     match app.ui.saving.pending.take() {
         Some(PendingSave::HandIn(hand_in)) => hand_in::report(app, name, &hand_in),
         Some(PendingSave::Run(extent)) => {
-            file.end = Some(app.simulation.end_of_path_ahead());
+            file.end = Some(app.simulation.outlook().end_of_path());
             file.extent = Some(extent);
             app.ui.status.say(saved_play_text(app, name, extent));
         }
@@ -101,7 +101,8 @@ fn record_saved_play(app: &mut App, name: &str) {
 
 /// Whether the play that is being saved leaves out steps of the open one.
 fn lacks_rest_of_open_file(app: &App, name: &str) -> bool {
-    let has_left_replay = app.simulation.saved_run().is_some_and(|run| run.is_cut_short());
+    let has_left_replay =
+        app.simulation.narrator().saved_run().is_some_and(|run| run.is_cut_short());
     let omission = match app.ui.saving.pending {
         Some(PendingSave::Run(extent)) => extent.omission,
         _ => None,

@@ -1,6 +1,6 @@
 //! The file that the run was last saved to, and the save that the event loop is about to write.
 
-use crate::session::course::grading::Standing;
+use crate::session::saved::hand_in::Standing;
 use crate::session::saved::saving::SavedExtent;
 use crate::sim::history::Moment;
 

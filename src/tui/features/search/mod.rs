@@ -59,13 +59,13 @@ fn go_to_match(app: &mut App, query: &str, back: bool) -> Result<(), String> {
         if pane == Pane::Why {
             app.ui.causes.set_follows_newest(false);
         }
-        let status = if pane == Pane::Why && app.simulation.text_counts().is_none() {
+        let status = if pane == Pane::Why && app.simulation.pages().counts().is_none() {
             "found; n goes to the next match, and F follows the newest events again"
         } else {
             "found; n goes to the next match, until you press another key"
         };
         app.ui.status.say_about(StatusTopic::SearchMatch, status);
-        if app.simulation.text_counts().is_some() {
+        if app.simulation.pages().counts().is_some() {
             app.ui.selection.set_text_focused(false);
         }
     } else {

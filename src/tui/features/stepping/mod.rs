@@ -39,8 +39,8 @@ pub(crate) fn follow_selected_server(app: &mut App) -> KeyResult {
     scenes::show_log_of_followed_server(app);
     prepare_step_report(app);
     let server = app.view().selected().id();
-    let will_fork =
-        !app.simulation.replays_known_path() && time_travel::would_fork(app, Action::Step(1));
+    let will_fork = !app.simulation.outlook().replays_known_path()
+        && time_travel::would_fork(app, Action::Step(1));
     let skipped = app
         .simulation
         .step_to_next_message(server)
@@ -75,7 +75,7 @@ pub(crate) fn prepare_step_report(app: &mut App) {
 /// Shows the RPC if the last action before this moment was a step, or delivered or dropped a single message.
 pub(crate) fn resume(app: &mut App) {
     if app.ui.clock.is_running()
-        || app.simulation.is_live()
+        || app.simulation.servers().is_live()
         || app.simulation.narrator().is_playing()
         || app.ui.stepping.has_gone_to_milestone(app.simulation.history().here())
     {
@@ -86,7 +86,7 @@ pub(crate) fn resume(app: &mut App) {
         let is_step = matches!(action, Action::Step(_)) && !app.ui.stepping.goes_by_milestones();
         is_step || is_delivery(action) || is_drop(action)
     };
-    if last_action(app).is_some_and(is_by_hand) && !app.simulation.is_at_text() {
+    if last_action(app).is_some_and(is_by_hand) && !app.simulation.pages().is_at_text() {
         let moment = app.simulation.history().here();
         let selected = app.view().listed_number();
         let report = describe_latest_step(&app.simulation, app.view().shows().advice);
@@ -142,7 +142,7 @@ pub(crate) fn refresh_past_steps(app: &mut App) {
     });
 
     let follows_delivery =
-        last_action(app).is_some_and(is_delivery) && simulation.is_first_text_of_moment();
+        last_action(app).is_some_and(is_delivery) && simulation.pages().is_first_text_of_moment();
     let moment = follows_delivery.then_some(here);
     app.frame
         .past_steps
@@ -185,10 +185,10 @@ fn is_drop(action: &Action) -> bool {
 /// Whether going forward only lets time pass. A play, chaos or a recorded action could contradict a prediction.
 fn is_predictable(simulation: &Simulation) -> bool {
     !simulation.narrator().can_continue()
-        && !simulation.would_leave_story()
+        && !simulation.outlook().would_leave_story()
         && !simulation.view().is_replay()
-        && simulation.chaos.is_none()
-        && simulation.repeated_action().is_none()
+        && simulation.chaos().is_none()
+        && simulation.outlook().repeated_action().is_none()
 }
 
 fn describe_latest_step(simulation: &Simulation, shows_advice: bool) -> Option<RpcReport> {

@@ -47,7 +47,7 @@ pub(crate) const FORK: KeyBinding =
         .help("in the past: start a branch without anything that lies ahead")
         .refusal(|view| {
             refuse_if(
-                !view.simulation.is_in_past() && !view.simulation.has_own_play_ahead(),
+                !view.simulation.is_in_past() && !view.simulation.outlook().has_own_play(),
                 "nothing lies ahead of this moment: go back first (u, b)",
             )
         })

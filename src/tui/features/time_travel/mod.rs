@@ -24,7 +24,7 @@ const SCRUB_PRESSES: u64 = 20;
 /// Whether this action would start a new branch, other than by leaving a play's story.
 pub(crate) fn would_fork(app: &App, action: Action) -> bool {
     let history = app.simulation.history();
-    history.would_fork(&Instruction::act(action)) && !app.simulation.would_leave_story()
+    history.would_fork(&Instruction::act(action)) && !app.simulation.outlook().would_leave_story()
 }
 
 /// Moves in time, by a tick, a step or an action.
@@ -51,7 +51,7 @@ pub(crate) fn move_forward(
     if app.simulation.has_requested_work() && app.ui.alarm.close() {
         return Ok(());
     }
-    let will_fork = !app.simulation.replays_known_path() && would_fork(app, action);
+    let will_fork = !app.simulation.outlook().replays_known_path() && would_fork(app, action);
     move_in_time(app, movement)?;
     if will_fork {
         app.ui.status.say_as_fallback(NEW_BRANCH);

@@ -96,7 +96,7 @@ fn original_state(app: &App) -> Result<Original, String> {
     }
     let logs = given_state::current_logs(&app.simulation)?;
     let mut omissions = omissions(view);
-    omissions.extend(app.simulation.chaos.is_some().then(|| "chaos".to_owned()));
+    omissions.extend(app.simulation.chaos().is_some().then(|| "chaos".to_owned()));
     let run = RunFacts::of(&app.simulation.facts(), &logs);
     let allows_faults =
         app.simulation.attempt().is_none() && app.view().playing_as.is_none() && !view.is_replay();
@@ -233,7 +233,7 @@ fn start_edited_run(app: &mut App) -> KeyResult {
 /// Opens a run that the user has entered, and remembers how to return from it.
 pub(super) fn switch_to_entered(app: &mut App, simulation: Simulation) {
     let is_worth_returning =
-        given_state::is_what_if(&simulation) || !app.simulation.history().tree().is_blank();
+        simulation.narrator().is_what_if() || !app.simulation.history().tree().is_blank();
     let last_editor = app.ui.what_if.last_editor.clone();
     app.switch_to(simulation);
     app.ui.what_if.last_editor = last_editor;
@@ -252,7 +252,7 @@ pub(crate) fn restart_edit(app: &mut App) -> bool {
             app.simulation.fork();
         }
         app.ui.status.say("back at the edited state: press R again to start from the beginning");
-    } else if given_state::start_play(&app.simulation).is_some() {
+    } else if app.simulation.narrator().start_play().is_some() {
         app.simulation.start_over();
         given_state::run_to_given_state(&mut app.simulation);
         app.ui.status.say("started again from the state that you entered");

@@ -28,7 +28,7 @@ pub(super) fn return_from_question(app: &mut App) -> KeyResult {
     if !view.returns_to_mark() {
         return leave_edit(app);
     }
-    let is_at_mark = app.simulation.is_at_return_mark()
+    let is_at_mark = app.simulation.outlook().is_at_return_mark()
         && !app.ui.clock.is_running()
         && !app.simulation.is_busy();
     if !is_at_mark {
@@ -84,7 +84,7 @@ fn leave_edit(app: &mut App) -> KeyResult {
     let view = app.view();
     let key = view.keymap.key_name(BindingId::Return);
     let more = if view.returns_to_mark() {
-        if app.simulation.is_at_return_mark() {
+        if app.simulation.outlook().is_at_return_mark() {
             ", which is the mark".to_owned()
         } else {
             format!("; {key} returns to the mark")

@@ -101,7 +101,7 @@ impl<'a> StepWords<'a> {
             Fact::Node(
                 Event::Campaign { why: CampaignCause::Asked, .. }
                 | Event::Precampaign { why: CampaignCause::Asked, .. },
-            ) if self.context.simulation.is_caused_by_user(event) => None,
+            ) if self.context.simulation.explainer().is_caused_by_user(event) => None,
             _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
@@ -216,7 +216,7 @@ impl<'a> StepWords<'a> {
         // An answer to a client is a consequence of the main clause, so the same reason covers both.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
-            let form = context.simulation.form_of_user_reason(main.event);
+            let form = context.simulation.explainer().form_of_user_reason(main.event);
             return CitedReason { text: explanation.reason(), section, states_requirement, form };
         }
         // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.

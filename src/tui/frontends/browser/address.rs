@@ -1,10 +1,11 @@
 //! Opens what the end of the page's URL asks for.
 
+use crate::session::OpenPlay;
+use crate::session::course::lookup;
 use crate::session::course::practice::Problem;
-use crate::session::course::{lookup, page_link};
-use crate::session::saved::journal::MAGIC;
-use crate::session::simulation::OpenPlay;
-use crate::session::story::auto_narration::is_saved_run;
+use crate::session::journal::MAGIC;
+use crate::session::saved::page_link;
+use crate::session::saved::saving::is_saved_run;
 use crate::session::{At, ShippedPlay, Simulation, all_shipped, shipped_play};
 use crate::sim::cluster::Setup;
 use crate::sim::play::parse_error::nearest;

@@ -5,7 +5,8 @@
 
 use super::{RUN_BYTES_MAX, WebPage};
 use crate::session::Simulation;
-use crate::session::saved::journal::{FileChange, whole_text};
+use crate::session::journal::FileChange;
+use crate::session::saved::saving::whole_text;
 use crate::tui::state::App;
 
 const SEPARATOR: &str = "\0";
@@ -49,7 +50,7 @@ pub(super) struct RunWriter {
 
 impl RunWriter {
     pub(super) fn write(&mut self, app: &mut App, page: &mut impl WebPage) {
-        let has_chaos = app.simulation.chaos.is_some();
+        let has_chaos = app.simulation.chaos().is_some();
         if (has_chaos, app.runs.switch_count()) != (self.has_chaos, self.run_switches) {
             (self.has_chaos, self.run_switches) = (has_chaos, app.runs.switch_count());
             // The stored text is outdated, so write all of it, even if nothing was done in this run.

@@ -5,7 +5,7 @@ use super::screen::PageScreen;
 use crate::judge::replay::TraceReplay;
 use crate::judge::{Doubt, FieldSpelling, TraceJudgement, TraceOutcome};
 use crate::raft::text::{decode, visible};
-use crate::session::saved::journal::MAGIC;
+use crate::session::journal::MAGIC;
 use crate::sim::play::parse_bytes;
 use crate::tui::frontends::trace::{TraceLoopRequest, TraceWindow};
 use crate::tui::toolkit::pace::{FRAME_MIN, TickPacer};

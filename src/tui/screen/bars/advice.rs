@@ -15,7 +15,7 @@ const STEP_HINT: &str = " `e` step";
 /// The advice for this moment, if the user is free to follow it.
 pub(crate) fn advice(view: &View<'_>) -> Option<Advice> {
     if can_follow_advice(view) {
-        election::advice(view.simulation.undecided_election()?)
+        election::advice(view.simulation.explainer().undecided_election()?)
     } else {
         None
     }
@@ -27,8 +27,8 @@ fn can_follow_advice(view: &View<'_>) -> bool {
     // would be wrong. Chaos can spoil them too.
     let has_script = simulation.narrator().can_continue()
         || simulation.attempt().is_some()
-        || simulation.repeated_action().is_some()
-        || simulation.chaos.as_ref().is_some_and(Chaos::is_about_to_act);
+        || simulation.outlook().repeated_action().is_some()
+        || simulation.chaos().is_some_and(Chaos::is_about_to_act);
     // With a client that writes all the time, looking ahead would make each key slow.
     let is_busy =
         view.ui.clock.is_running() || simulation.is_busy() || view.cluster.load().is_some();
@@ -112,7 +112,7 @@ pub(super) fn text(view: &View<'_>, width: u16) -> Option<String> {
         return None;
     }
     let fits = |text: &String| columns(&text.replace('`', "")) < width;
-    let election = view.simulation.undecided_election()?;
+    let election = view.simulation.explainer().undecided_election()?;
     match election::advice(election) {
         Some(advice) => wordings(view, advice).into_iter().map(|text| text + STEP_HINT).find(fits),
         None => votes_in_flight(view, election).map(|text| text + STEP_HINT).filter(fits),

@@ -133,7 +133,7 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
         Span::styled("  SLOW  ", theme.loud().bold().patch(theme.track()))
     } else if view.ui.clock.is_running() {
         Span::styled(format!(" RUN {} ", view.preferences.speed().label), theme.loud().bold())
-    } else if view.simulation.is_live() {
+    } else if view.simulation.servers().is_live() {
         Span::styled(" LIVE ", theme.loud().bold())
     } else if view.has_gone_back() {
         // The run's history continues past this moment.
@@ -261,12 +261,12 @@ fn stale_leader_field(view: &View<'_>) -> Option<Line<'static>> {
 fn process_status(view: &View<'_>) -> Vec<String> {
     let simulation = view.simulation;
     let mut fields = Vec::new();
-    let Some(status) = simulation.news_of_servers() else { return fields };
-    if simulation.is_away_from_servers() {
-        if let Some(tick) = simulation.simulated_from() {
+    let Some(status) = simulation.servers().news() else { return fields };
+    if simulation.servers().is_away() {
+        if let Some(tick) = simulation.servers().simulated_from() {
             fields.push(format!("SIMULATED from tick {tick}"));
         }
-        if let Some(count) = simulation.server_backlog()
+        if let Some(count) = simulation.servers().backlog()
             && count > 0
         {
             fields.push(format!("{count} to come"));
@@ -340,7 +340,7 @@ fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         spans.push(Span::raw(" "));
         spans.push(Span::styled(format!(" {text} "), theme.alarm()));
     }
-    if spans.is_empty() && is_wide && view.simulation.chaos.is_some() {
+    if spans.is_empty() && is_wide && view.simulation.chaos().is_some() {
         spans.push(Span::styled(" CHAOS", theme.loud().bold()));
     }
     Line::from(spans)

@@ -102,7 +102,7 @@ pub(super) fn draw_headline(
 fn page_counter(view: &View<'_>) -> Option<(String, usize)> {
     match view.ui.display.medium().slide() {
         Some(slide) => slide.counter.clone(),
-        None => view.simulation.text_counts().map(|texts| (texts.told.to_string(), texts.all)),
+        None => view.simulation.pages().counts().map(|texts| (texts.told.to_string(), texts.all)),
     }
 }
 

@@ -31,7 +31,7 @@ pub(super) fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<
 
 /// The play's text and the RPC of the last step, or else the latest milestone's caption.
 pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    let is_at_text = view.simulation.is_at_text();
+    let is_at_text = view.simulation.pages().is_at_text();
     if let Some(report) = view.stepped_rpc() {
         let mut lines = if is_at_text { page_lines(view, area) } else { Vec::new() };
         let size = Size::new(area.width, area.height.saturating_sub(cells(lines.len())));
@@ -85,7 +85,8 @@ fn lines_with_bold_sentence(
 
 /// During the animation to a text there is time only for decisive events. The text gives the reasons.
 fn animation_rows(view: &View<'_>) -> Vec<SheetRow> {
-    let newest = view.simulation.newest_in_playback(|it| is_decisive(it) && view.may_show(it));
+    let newest =
+        view.simulation.narrator().newest_in_playback(|it| is_decisive(it) && view.may_show(it));
     deletion_rows(view).unwrap_or_else(|| match newest {
         Some(event) => vec![SheetRow::Bold(view.simulation.explain(event).sentence())],
         None => vec![SheetRow::Bright("Watch what happens.".to_owned())],

@@ -58,5 +58,5 @@ pub(crate) fn damaged(view: &View<'_>) -> Option<&'static str> {
 
 /// Whether the cluster waits for a key. Hints that depend on messages appear only then, so that they do not flicker.
 pub(crate) fn is_clock_paused(view: &View<'_>) -> bool {
-    !view.ui.clock.is_running() && !view.simulation.is_live()
+    !view.ui.clock.is_running() && !view.simulation.servers().is_live()
 }

@@ -12,7 +12,6 @@ pub(crate) mod row;
 
 use super::View;
 use crate::raft::ids::NodeId;
-use crate::session::given_state;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::{App, Mode};
 use crate::tui::toolkit::input::{Key, name};
@@ -341,7 +340,7 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
     }
     let is_about_logs = view.simulation.own_logs.is_some()
         || view.ui.what_if.demonstrates_answer()
-        || given_state::start_play(view.simulation).is_some();
+        || view.simulation.narrator().start_play().is_some();
     rows.retain(|row| is_about_logs || !row.is(BindingId::Answers));
     rows.sort_by_key(|row| row.rank);
     rows

@@ -48,7 +48,7 @@ impl View<'_> {
                 }
                 Mode::Text => !self.ignores_overlays && self.ui.is_on_text(),
                 Mode::Play => self.simulation.narrator().has_pages(),
-                Mode::Away => self.simulation.is_away_from_servers(),
+                Mode::Away => self.simulation.servers().is_away(),
                 _ => true,
             };
             let modes = self.row(self.top_pane().unwrap_or_default()).modes;

@@ -214,7 +214,7 @@ fn outcome_text(
 ) -> String {
     let server = record.node.map_or("nobody".to_owned(), |node| node.to_string());
     let display = |value: &[u8]| shorten::text(view, value, value_width);
-    let is_of_processes = view.is_replay() || view.simulation.news_of_servers().is_some();
+    let is_of_processes = view.is_replay() || view.simulation.servers().news().is_some();
     // A server process may also have stopped cleanly.
     let crashed = if is_of_processes { "went down" } else { "crashed" };
     match outcome {

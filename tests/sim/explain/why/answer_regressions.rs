@@ -7,7 +7,7 @@ use granary::explain::why::WhyQuestion::{
 };
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{Simulation, StatementOutcome};
 use granary::transport::MessageNumber;
 

@@ -11,7 +11,7 @@ use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
 use granary::play::print::statement_text;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{Simulation, StatementOutcome, shipped_play};
 
 /// Runs a shipped play, or a file of the package, up to and including the `nth` statement (from 1) that starts with `statement`.

@@ -4,7 +4,7 @@ use crate::bench::figures::cpu_seconds;
 use crate::support::cost::{assert_cost_below, in_reference_units};
 use crate::support::loops::LoopGuard;
 use granary::play::parse_play;
-use granary::session::simulation::OpenPlay;
+use granary::session::OpenPlay;
 use granary::session::{Simulation, StatementOutcome};
 
 /// The limit for one slice, in units of reference work.

@@ -8,8 +8,8 @@ use granary::play::parse_play;
 use granary::play::print::action_text;
 use granary::search::wanted::ConditionGoal;
 use granary::search::{ANY, Bounds, BreadthFirstSearch, MoveKind, Moves, SearchStatus};
-use granary::session::opening::At;
-use granary::session::simulation::OpenPlay;
+use granary::session::At;
+use granary::session::OpenPlay;
 use granary::session::{BUDGET, NoObserver, Simulation, StatementOutcome, Verdict, run_play};
 
 fn walk(

@@ -50,7 +50,9 @@ pub fn check_all_claims(
         Verdict::Ok(())
     };
     for question in questions(run.view()) {
-        let answer = simulation.why_from_facts(question, simulation.facts().observed_by(&observer));
+        let answer = simulation
+            .explainer()
+            .why_from_facts(question, simulation.facts().observed_by(&observer));
         let lines = answer.lines();
         texts::cites_rightly(&answer, &heard.lock().expect("no panic"), truth.rules)?;
         texts::is_consistent(&answer)?;

@@ -271,7 +271,7 @@ fn padded_width(hint: &KeyHint) -> u16 {
 
 /// If the user has gone back in time, returns a label for the tick key that names the recorded actions it would repeat.
 fn repeat_label(view: &View<'_>) -> Option<String> {
-    let actions = view.simulation.known_next_actions()?;
+    let actions = view.simulation.outlook().known_next_actions()?;
     if !matches!(view.top_pane(), None | Some(Pane::Text)) {
         return None;
     }

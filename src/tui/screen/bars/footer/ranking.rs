@@ -1,7 +1,7 @@
 //! Orders the footer's keys by their importance at this moment, starting from their ranks in the table of bindings.
 
 use super::urgency;
-use crate::session::course::lesson::Attempt;
+use crate::session::Attempt;
 use crate::session::{Page, TaskState};
 use crate::sim::play::lesson::Task;
 use crate::tui::features::delivery;

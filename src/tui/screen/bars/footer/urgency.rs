@@ -27,7 +27,8 @@ pub(super) fn needs_leader(view: &View<'_>) -> bool {
 
 /// The server whose log repair the footer offers to follow. `None` on a page of a play, which has its own keys.
 pub(super) fn server_to_follow(view: &View<'_>) -> Option<NodeId> {
-    let is_reading = view.simulation.is_at_text() || view.simulation.narrator().is_playing();
+    let is_reading =
+        view.simulation.pages().is_at_text() || view.simulation.narrator().is_playing();
     let has_no_overlay_but_text = matches!(view.top_pane(), None | Some(Pane::Text));
     if is_clock_paused(view) && has_no_overlay_but_text && !is_reading && !view.hides_answers {
         view.server_in_repair()

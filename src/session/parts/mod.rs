@@ -1,0 +1,13 @@
+//! The state of a session, in parts. Each keeps its fields private, and none knows the whole.
+
+pub(super) mod alarms;
+pub(crate) mod chaos;
+pub(super) mod facts;
+pub mod feed;
+pub mod finding;
+pub(crate) mod following;
+pub(super) mod history;
+pub mod journal;
+pub(super) mod player;
+pub(super) mod story;
+pub(super) mod student;

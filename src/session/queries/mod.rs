@@ -1,0 +1,14 @@
+//! Questions about a session. Each view borrows the parts that it needs, and can change nothing.
+
+pub(super) mod attempt;
+pub(super) mod look_ahead;
+pub(crate) mod milestones;
+pub(super) mod narrator;
+pub(crate) mod next_message;
+pub(super) mod outlook;
+pub(super) mod pages;
+pub(super) mod quiz;
+pub(crate) mod scenes;
+pub mod surprises;
+mod term_rise;
+pub mod why;

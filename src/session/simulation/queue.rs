@@ -1,0 +1,121 @@
+//! Parses statements and queues them. A user's action first wakes the servers, if it leaves a play or a replay.
+
+use super::Simulation;
+use crate::session::parts::player::QueuedStatement;
+use crate::sim::cluster::Action;
+use crate::sim::history::TravelError;
+use crate::sim::play::completion::{self, Completion};
+use crate::sim::play::lesson::waits_for_student;
+use crate::sim::play::parse_error::ParseError;
+use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::play::{Source, parse_line, parse_line_from};
+
+impl Simulation {
+    /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
+    /// on their own, for example by enabling election timers.
+    #[doc(hidden)]
+    pub fn queue_action(&mut self, action: Action) {
+        let has_woken_servers = self.prepare_user_action();
+        self.player.queue_action(action, has_woken_servers);
+    }
+
+    /// Queues ticks of the running clock, unless other work is pending. Consecutive ones are undone together. If the
+    /// user has gone back in time, replays one recorded tick instead.
+    #[doc(hidden)]
+    pub fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
+        if self.is_busy() {
+            return Ok(());
+        }
+        if self.outlook().replays_known_path() {
+            return self.tick();
+        }
+        let has_woken_servers = self.prepare_user_action();
+        self.player.queue_auto_ticks(count, has_woken_servers);
+        Ok(())
+    }
+
+    /// Queues the next statement of the open play. Returns whether there is one that can run without the student.
+    #[doc(hidden)]
+    pub fn queue_next_statement(&mut self) -> bool {
+        let next = self.story.next_statement(self.view().rules()).map(|(index, _)| index);
+        let Some(index) = next.filter(|index| !waits_for_student(self.story.statements(), *index))
+        else {
+            return false;
+        };
+        self.player.queue_from_play(self.story.statements(), index);
+        true
+    }
+
+    /// Parses a line of the play language and queues its statements, for [`Self::work`] to run.
+    pub fn queue_line(&mut self, line: &str) -> Result<(), ParseError> {
+        self.queue_all(parse_line(line, &self.setup, &self.names)?);
+        Ok(())
+    }
+
+    /// Queues statements that are already parsed.
+    #[doc(hidden)]
+    pub fn queue_all(&mut self, statements: Vec<Statement>) {
+        let is_typed = false;
+        self.queue_statements(statements, is_typed);
+    }
+
+    /// Queues statements. Unlike in a play, a typed `until` ignores the events before it.
+    pub(crate) fn queue_statements(&mut self, statements: Vec<Statement>, is_typed: bool) {
+        self.names.take_from(&statements);
+        let first_action = statements.iter().position(|statement| {
+            matches!(statement.what, Instruction::Act { .. } | Instruction::Until { .. })
+        });
+        let has_woken_servers =
+            if first_action.is_some() { self.prepare_user_action() } else { false };
+        for (index, statement) in statements.into_iter().enumerate() {
+            let undo_with_previous = has_woken_servers && first_action == Some(index);
+            self.player.queue(QueuedStatement {
+                undo_with_previous,
+                is_typed,
+                ..QueuedStatement::new(statement)
+            });
+        }
+    }
+
+    /// Parses a line of the play language, without queuing it.
+    pub fn parse(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
+        parse_line(line, &self.setup, &self.names)
+    }
+
+    /// Like [`Self::parse`], but also accepts the spellings of a prompt, such as `kill 2`.
+    pub(crate) fn parse_typed(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
+        let source = Source::Prompt { leader: self.view().leader() };
+        parse_line_from(source, line, &self.setup, &self.names)
+    }
+
+    /// The completions of a line of the play language.
+    pub fn complete(&self, line: &str, cursor: usize) -> Vec<Completion> {
+        completion::complete(line, cursor, &self.setup, &self.names)
+    }
+
+    /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
+    /// to wake the servers. The user's action must be undone together with those.
+    pub(super) fn prepare_user_action(&mut self) -> bool {
+        let has_taken_over = self.take_over_from_processes();
+        let has_left_story = self.leave_story();
+        has_taken_over || has_left_story
+    }
+
+    /// Wakes the servers if the user's next action leaves the story, and returns whether that took any actions. If an
+    /// exercise's task comes next in the play, starts that task instead.
+    fn leave_story(&mut self) -> bool {
+        if let Some(goal) = self.narrator().goal_ahead() {
+            self.play_through(goal);
+        }
+        if !self.outlook().would_leave_story() {
+            return false;
+        }
+        let actions = self.outlook().actions_to_wake_servers();
+        let has_actions = !actions.is_empty();
+        self.story
+            .set_exit(self.narrator().fork_moment(), Some(self.history.current_run().clone()));
+        self.player.queue_waking(actions);
+        self.run_until_idle();
+        has_actions
+    }
+}

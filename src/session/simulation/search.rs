@@ -1,0 +1,48 @@
+//! Starts the search of `find`, and carries out the path that it finds.
+
+use super::{Simulation, StatementOutcome};
+use crate::session::parts::finding::{PathSearch, parse_search};
+use crate::sim::search::Moves;
+
+impl Simulation {
+    /// Starts a search for the condition in `line`. Visits at most `states` states, unless the line ends in `max N`.
+    /// The error is a message for the user.
+    #[doc(hidden)]
+    pub fn find(&mut self, line: &str, states: usize) -> Result<(), String> {
+        let (condition, budget) =
+            parse_search(line, states, self.view(), &self.setup, &self.names)?;
+        self.player.end_auto_ticks();
+        let run = self.outlook().trial_copy();
+        let bytes_max = self.history.bytes_max();
+        self.player.start_search(PathSearch::new(
+            condition,
+            Moves::by_hand(),
+            &run,
+            bytes_max,
+            budget,
+        ));
+        Ok(())
+    }
+
+    pub(crate) fn current_search(&self) -> Option<&PathSearch> {
+        self.player.search()
+    }
+
+    /// Continues the search, and at its end queues the path that it found.
+    pub(super) fn continue_search(&mut self, steps: usize) -> Option<StatementOutcome> {
+        let search = self.player.continue_search(steps)?;
+        let result = search.result();
+        if search.checks_claim() {
+            self.judge_claim(&result);
+            return Some(StatementOutcome::Done);
+        }
+        if !result.way.is_empty() {
+            let has_woken_servers = self.prepare_user_action();
+            for (index, action) in result.way.iter().enumerate() {
+                let undo_with_previous = has_woken_servers || index > 0;
+                self.player.queue_action(action.clone(), undo_with_previous);
+            }
+        }
+        Some(StatementOutcome::SearchEnded(result))
+    }
+}
