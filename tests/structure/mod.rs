@@ -5,5 +5,6 @@ pub mod hangs;
 pub mod isolation;
 pub mod layers;
 pub mod manual_pictures;
+pub mod session_structure;
 pub mod texts;
 pub mod window_structure;
