@@ -1,7 +1,7 @@
 //! Time travel: moves to any moment of the history, and updates the play and the task to match.
 
 use super::Simulation;
-use super::opening::At;
+use super::opening::branch_end::BranchEnd;
 use crate::raft::ids::Tick;
 use crate::sim::cluster::Action;
 use crate::sim::history::travel::Stop;
@@ -14,9 +14,6 @@ use thiserror::Error;
 pub struct MemoryFull {
     pub bytes: u64,
 }
-
-/// The most steps of a play that are run just to save them. The window does not respond meanwhile.
-const UNPLAYED_STEPS_MAX: usize = 200_000;
 
 impl Simulation {
     /// Whether the user is in the past: later steps of this path are known.
@@ -38,25 +35,11 @@ impl Simulation {
         Ok(())
     }
 
-    /// A copy that has gone through what lies ahead. Returns `None` if nothing does. The copy stops before the rest of a
-    /// play if that fails, goes back or takes too long.
+    /// A copy that has gone through what lies ahead. Returns `None` if nothing does.
     pub(crate) fn copy_at_end_of_branch(&self) -> Result<Option<Self>, TravelError> {
-        let (here, end) = (self.history.here(), self.outlook().end_of_path());
-        if end.steps == here.steps && !self.outlook().has_own_play() {
-            return Ok(None);
-        }
-        let mut copy = self.clone();
-        copy.go_to(end)?;
-        if copy.outlook().has_own_play() {
-            let mut finished = copy.clone();
-            finished.open_at(At::End);
-            let has_finished = finished.continue_opening(UNPLAYED_STEPS_MAX) == Some(Ok(()));
-            // A play that goes back ends on another branch.
-            if has_finished && finished.history.has_passed(end) {
-                copy = finished;
-            }
-        }
-        Ok(Some(copy))
+        let mut end = BranchEnd::begin(self)?;
+        end.work(usize::MAX);
+        Ok(end.into_copy())
     }
 
     /// Goes forward by one tick, along the known path or by a new action.
