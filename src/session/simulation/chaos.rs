@@ -49,7 +49,7 @@ impl Simulation {
             && self.history.current_run().remaining_time_action().is_some()
     }
 
-    pub(crate) fn let_chaos_act(&mut self) {
+    pub(super) fn let_chaos_act(&mut self) {
         if !self.is_chaos_turn() {
             return;
         }

@@ -70,10 +70,9 @@ impl App {
         find::report_if_arrived(self);
     }
 
-    /// Runs at most `steps` steps, letting chaos act before each tick. Stops before a step in which the played server
-    /// has a choice.
+    /// Runs at most `steps` steps. Stops before a step in which the played server has a choice.
     fn work_until_question(&mut self, steps: usize) -> Option<StatementOutcome> {
-        if !self.ui.role_play.may_ask() && self.simulation.chaos().is_none() {
+        if !self.ui.role_play.may_ask() {
             return self.simulation.work(steps);
         }
         for _ in 0..steps {
@@ -81,7 +80,7 @@ impl App {
             if !self.has_work() {
                 return None;
             }
-            chaos::run_before_tick(self);
+            chaos::stop_for_role_play(self);
             let has_question = role_play::open_question_if_any(self);
             if has_question {
                 return None;

@@ -1,9 +1,8 @@
-//! Starts and stops [`Chaos`], and lets it act before each tick.
+//! Starts and stops [`Chaos`], and says what it has done.
 
 use crate::session::chaos::Chaos;
 use crate::sim::history::Moment;
 use crate::tui::features::menu::draw::chaos_obstacle;
-
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{App, Pane};
 
@@ -21,20 +20,25 @@ pub(crate) fn stop(app: &mut App) {
     app.ui.status.say("chaos is off");
 }
 
-/// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
-pub(crate) fn run_before_tick(app: &mut App) {
-    if app.simulation.chaos().is_none() || !app.simulation.is_chaos_turn() {
-        return;
-    }
-    if let Some(reason) = chaos_obstacle(&app.view()) {
+/// Turns chaos off at its turn, if the user plays a server. The session knows all other obstacles itself.
+pub(crate) fn stop_for_role_play(app: &mut App) {
+    if app.simulation.is_chaos_turn()
+        && let Some(obstacle) = chaos_obstacle(&app.view())
+    {
         app.simulation.stop_chaos();
-        app.ui.status.say(format!("chaos is off: it is not available {reason}"));
+        report_end(app, obstacle);
     }
-    app.simulation.let_chaos_act();
 }
 
-/// Says what chaos has done since the given moment, if anything.
+fn report_end(app: &mut App, obstacle: &str) {
+    app.ui.status.say(format!("chaos is off: it is not available {obstacle}"));
+}
+
+/// Says what chaos has done since the given moment, if anything, or why it has turned itself off.
 pub(crate) fn report_since(app: &mut App, since: Moment) {
+    if let Some(obstacle) = app.simulation.take_chaos_end() {
+        report_end(app, obstacle);
+    }
     let Some((report, moment)) = app.simulation.chaos().and_then(Chaos::report) else {
         return;
     };

@@ -153,15 +153,7 @@ fn obstacle_if_down(node: NodeView<'_>) -> Obstacle {
 
 /// If chaos is unavailable, returns a phrase that says where, such as "in a task".
 pub(crate) fn chaos_obstacle(view: &View<'_>) -> Option<&'static str> {
-    if view.simulation.servers().folder().is_some() || view.is_replay() {
-        Some("with server processes")
-    } else if view.simulation.attempt().is_some() {
-        Some("in a task")
-    } else if view.hides_answers {
-        Some("at a question")
-    } else {
-        None
-    }
+    view.simulation.chaos_obstacle().or(view.playing_as.map(|_| "at a question"))
 }
 
 struct MenuBuilder<'a> {
