@@ -1,6 +1,6 @@
 //! Finds where the current moment lies in the open play, and which of the play's texts (its prose) apply there.
 
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NodeId, Tick};
 use crate::raft::node::Rules;
 use crate::session::course::lecture::{Chapter, chapters};
 use crate::session::parts::history::ObservedHistory;
@@ -187,8 +187,37 @@ impl<'a> Narrator<'a> {
     }
 
     /// The saved run that is being narrated, if any.
-    pub(crate) fn saved_run(self) -> Option<SavedRun<'a>> {
+    pub(in crate::session) fn saved_run(self) -> Option<SavedRun<'a>> {
         Some(self.story.narration()?.at(self.history))
+    }
+
+    /// Whether the current moment is part of a saved run.
+    pub(crate) fn is_in_saved_run(self) -> bool {
+        self.saved_run().is_some_and(|run| run.is_on_path())
+    }
+
+    pub(crate) fn is_at_end_of_saved_run(self) -> bool {
+        self.saved_run().is_some_and(|run| run.is_at_end())
+    }
+
+    /// Whether the user has left a saved run before its end.
+    pub(crate) fn has_left_saved_run(self) -> bool {
+        self.saved_run().is_some_and(|run| !run.is_on_path() && !self.history.has_passed(run.end()))
+    }
+
+    /// The tick at which the pages of a saved run begin, if it is too long to narrate whole.
+    pub(crate) fn first_narrated_tick(self) -> Option<Tick> {
+        self.saved_run()?.first_kept_tick()
+    }
+
+    /// Whether the pages are the play's own texts. Those of a saved run are not, even if it has notes.
+    pub(crate) fn has_own_pages(self) -> bool {
+        self.has_texts() && !self.is_saved_run()
+    }
+
+    /// Whether a play has run to its end, and the user has done nothing since.
+    pub(crate) fn has_finished_play(self) -> bool {
+        self.is_in_play() && self.next_statement().is_none() && !self.is_saved_run()
     }
 
     /// Where the current path leaves the story; `None` unless the user has acted since.
@@ -283,7 +312,7 @@ impl<'a> Narrator<'a> {
     /// The last event on this path that the play caused; later ones are the user's. Returns event 0 for a saved run or
     /// a play without texts.
     pub(crate) fn last_scripted_event(self) -> EventId {
-        if !self.has_texts() || self.is_saved_run() {
+        if !self.has_own_pages() {
             EventId::default()
         } else if self.is_playing() {
             self.history.view().last_event()

@@ -83,7 +83,7 @@ impl<'a> Outlook<'a> {
     /// Lists the user's actions that going forward will replay. Returns `None` if only ticks lie ahead, or if the
     /// actions come from a play or from real servers.
     pub fn known_next_actions(self) -> Option<String> {
-        let is_users_path = !self.narrator.saved_run().is_some_and(|run| run.is_on_path())
+        let is_users_path = !self.narrator.is_in_saved_run()
             && !self.narrator.is_play_ahead()
             && !follow::is_replay(self.history.view());
         if !is_users_path || !self.replays_known_path() {

@@ -249,6 +249,16 @@ impl<'a> Pages<'a> {
         Some(Texts { told: shown, all })
     }
 
+    /// Whether the open play has texts, or a saved run is open.
+    pub(crate) fn exist(self) -> bool {
+        self.narrator.is_saved_run() || self.narrator.has_texts()
+    }
+
+    /// Whether turning forward runs statements, and so has to wait for other work.
+    pub(crate) fn take_work_to_turn(self) -> bool {
+        !self.narrator.is_saved_run()
+    }
+
     /// In a practice problem, the last of the events that only set up the current question. They are not shown, because
     /// they could be the answer to the next one.
     pub(crate) fn last_secret_event(self) -> Option<EventId> {

@@ -78,17 +78,8 @@ impl Simulation {
         })
     }
 
-    pub(crate) fn turn_saved_page(&mut self, back: bool) -> Result<Option<NextText>, TravelError> {
-        Ok(match self.turn_page(if back { Direction::Back } else { Direction::Forward })? {
-            Turned::To(_) => Some(NextText::On),
-            Turned::BackOnPath(_) => Some(NextText::Back),
-            Turned::AtEnd(_) => Some(NextText::End),
-            Turned::AtStart(_) => None,
-        })
-    }
-
     /// Runs the open play to its next text. If the user has left the play, returns to it first.
-    pub(crate) fn play_to_next_text(&mut self) -> Result<NextText, TravelError> {
+    pub(in crate::session) fn play_to_next_text(&mut self) -> Result<NextText, TravelError> {
         if self.attempt().is_some_and(|attempt| !attempt.has_solution()) {
             return Ok(NextText::End);
         }
@@ -123,7 +114,7 @@ impl Simulation {
     }
 
     /// Goes back to the previous text and its moment. Returns whether there is one.
-    pub(crate) fn back_to_previous_text(&mut self) -> Result<bool, TravelError> {
+    fn back_to_previous_text(&mut self) -> Result<bool, TravelError> {
         self.stop();
         self.student.forget_reply();
         if self.student.text_after_task(&self.history).is_some() {

@@ -29,7 +29,7 @@ impl Simulation {
     /// Like [`Self::fork`], but a replay also ends here.
     pub(crate) fn cut_off_rest(&mut self) -> Result<(), TravelError> {
         self.fork();
-        if self.narrator().saved_run().is_some_and(|run| run.is_on_path()) {
+        if self.narrator().is_in_saved_run() {
             self.prepare_narration(self.history.here())?;
         }
         Ok(())

@@ -50,8 +50,7 @@ impl App {
         let ends_here = false;
         let mut app = self.copy_for_export();
         let narrator = self.simulation.narrator();
-        let is_in_story =
-            narrator.has_texts() && !narrator.is_saved_run() && !narrator.has_diverged();
+        let is_in_story = narrator.has_own_pages() && !narrator.has_diverged();
         // The slides of a story have all its pages anyway.
         if !is_in_story
             && self.simulation.attempt().is_none()

@@ -264,11 +264,10 @@ impl App {
         if count == 0 {
             return;
         }
-        let was_at_end = self.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end());
+        let was_at_end = self.simulation.narrator().is_at_end_of_saved_run();
         let result = self.simulation.queue_auto_ticks(count);
         // Playback of a saved run stops where it was saved.
-        if !was_at_end && self.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end())
-        {
+        if !was_at_end && self.simulation.narrator().is_at_end_of_saved_run() {
             self.ui.clock.pause();
         }
         self.report_travel(result);

@@ -75,7 +75,7 @@ impl Disclosure {
         let around_question = Prose::around_question(view);
         let before_question = Prose::before_question(view);
         // A saved run looks as it did live, even if it has notes.
-        let has_texts = narrator.has_texts() && !narrator.is_saved_run();
+        let has_texts = narrator.has_own_pages();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
         let is_lecture = frame.log_space().is_lecture;
         Self {
@@ -100,7 +100,7 @@ impl Disclosure {
             has_own_pages: has_texts,
             repair_keys: !has_texts
                 && ui.display.medium().has_keys()
-                && !simulation.narrator().saved_run().is_some_and(|run| run.is_on_path()),
+                && !simulation.narrator().is_in_saved_run(),
             selection: ui.display.medium().slide().is_none(),
             zoom_hints: !is_lecture && (ui.display.medium().has_keys() || !ui.display.presents()),
             // A lesson shows no diagram unless the user opens one.

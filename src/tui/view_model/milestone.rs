@@ -15,8 +15,8 @@ impl<'a> View<'a> {
     /// The milestone at this very moment, if the user is going through the run by its milestones.
     pub(crate) fn current_milestone(&self) -> Option<Milestone<'a>> {
         let simulation = self.simulation;
-        let is_wanted = self.ui.stepping.goes_by_milestones()
-            || simulation.narrator().saved_run().is_some_and(|run| run.is_on_path());
+        let is_wanted =
+            self.ui.stepping.goes_by_milestones() || simulation.narrator().is_in_saved_run();
         if !is_wanted
             || self.ui.clock.is_running()
             || self.playing_as.is_some()

@@ -423,8 +423,7 @@ impl<'a> View<'a> {
     /// Whether the user has gone back in time. Stepping through a saved run from its start does not count.
     pub(crate) fn has_gone_back(&self) -> bool {
         let simulation = self.simulation;
-        simulation.is_in_past()
-            && !simulation.narrator().saved_run().is_some_and(|run| run.is_on_path())
+        simulation.is_in_past() && !simulation.narrator().is_in_saved_run()
     }
 
     /// Whether the open play has a statement to run next.

@@ -69,11 +69,6 @@ impl SavedRun<'_> {
         here.steps <= end.steps && self.history.tree().passes(end.branch, here)
     }
 
-    /// Whether the user has left the saved run before its end.
-    pub(crate) fn is_cut_short(&self) -> bool {
-        !self.is_on_path() && !self.history.has_passed(self.narration.end)
-    }
-
     pub(crate) fn is_at_end(&self) -> bool {
         self.history.is_at(self.narration.end)
     }

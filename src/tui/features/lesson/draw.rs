@@ -158,7 +158,7 @@ fn default_introduction(open: &OpenPlay) -> &'static str {
 }
 
 fn saved_run_introduction(simulation: &Simulation) -> String {
-    let warning = match simulation.narrator().saved_run().and_then(|run| run.first_kept_tick()) {
+    let warning = match simulation.narrator().first_narrated_tick() {
         Some(tick) => {
             format!(" It is too long to show in full, so its events begin at tick {tick}.")
         }

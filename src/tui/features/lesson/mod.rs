@@ -13,10 +13,11 @@ pub mod state;
 mod task_rows;
 pub(crate) mod tasks;
 
-use crate::session::Attempt;
 use crate::session::course::practice::Problem;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
-use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
+use crate::session::simulation::{Direction, PageKind, Turned};
+use crate::session::{Attempt, LessonProgress, Page, ShippedPlay, TaskState};
+use crate::sim::history::TravelError;
 use crate::tui::features::{alarm, milestones, role_play};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::pace::SEEN_MIN;
@@ -28,12 +29,6 @@ use state::{TextState, WarnedKey};
 
 /// The message at the end of a play.
 pub(crate) const AT_END: &str = "this is the end of the play: R goes back, L lists more";
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Direction {
-    Forward,
-    Back,
-}
 
 pub(crate) const LAYER: Layer = Layer {
     is_open: |ui| ui.top_pane() == Some(Pane::Text),
@@ -81,7 +76,7 @@ fn select_server_named_in_text(app: &mut App) {
         !page.is_animation() && !matches!(page, Page::Own(_) | Page::LeftStory)
     });
     let narrator = app.simulation.narrator();
-    if !is_text_of_play || app.ui.role_play.played().is_some() || narrator.is_saved_run() {
+    if !is_text_of_play || app.ui.role_play.played().is_some() || !narrator.has_own_pages() {
         return;
     }
     let Some(text) = app.simulation.pages().text() else { return };
@@ -99,41 +94,31 @@ pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
         role_play::advance(app);
         return Ok(());
     }
-    if app.simulation.narrator().is_saved_run() && !app.ui.has_unread_alarm_or_note() {
-        if !app.simulation.narrator().saved_run().is_some_and(|run| run.is_at_end()) {
-            step_narration(app, Direction::Forward);
-            return Ok(());
-        }
-        // The user may have carried on from the end, and gone back.
-        if app.simulation.outlook().replays_known_path() {
-            return milestones::go_to_next(app);
-        }
-        return Err("this is the end of the saved run: N goes back, and s carries on".into());
-    }
-    if app.ui.has_unread_alarm_or_note() || !app.simulation.narrator().has_texts() {
+    if app.ui.has_unread_alarm_or_note() || !app.simulation.pages().exist() {
         alarm::dismiss_and_resume(app);
         return Ok(());
     }
-    app.check_idle()?;
-    let is_question_closed =
-        app.simulation.page().is_some_and(Page::waits) && app.ui.lesson.is_closed();
-    pause_for_text(app);
-    if is_question_closed {
+    if app.simulation.pages().take_work_to_turn() {
+        app.check_idle()?;
+    }
+    let page = app.simulation.page();
+    if page.is_some_and(Page::waits) && app.ui.lesson.is_closed() {
+        pause_for_text(app);
         questions::warn_at_task(app);
         return Ok(());
     }
     start_lecture_timer(app);
-    if matches!(app.simulation.page(), Some(Page::Task(_))) {
+    if matches!(page, Some(Page::Task(_))) {
         let shows_text_over_own_solution = app.simulation.show_text_over_own_solution();
         if shows_text_over_own_solution {
+            pause_for_text(app);
             return Ok(());
         }
     }
-    start_playing_to_next_text(app);
-    Ok(())
+    turn_forward(app)
 }
 
-fn start_playing_to_next_text(app: &mut App) {
+fn turn_forward(app: &mut App) -> KeyResult {
     let attempt = app.simulation.attempt();
     let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
     let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
@@ -142,19 +127,53 @@ fn start_playing_to_next_text(app: &mut App) {
     // Skip the animation before the first text, where it has no context, and if the user has just done the same thing.
     let skips_animation = is_before_first_text || (is_solved && !is_solved_differently);
     let solution = attempt.and_then(|attempt| describe_solution(app, &attempt));
-    match app.simulation.play_to_next_text() {
-        Ok(NextText::On) => {
-            if let Some(solution) = solution {
-                show_solution(app, solution, is_solved_differently);
-            }
-            if skips_animation {
-                app.finish_animation();
-            }
+    let turned = app.simulation.turn_page(Direction::Forward);
+    report_turn(app, turned)?;
+    if turned == Ok(Turned::To(PageKind::Text)) {
+        if let Some(solution) = solution {
+            show_solution(app, solution, is_solved_differently);
         }
-        Ok(NextText::Back) => app.ui.status.say("back in the play, where you left it"),
-        Ok(NextText::End) => end_play(app),
-        Err(error) => app.report_travel(Err(error)),
+        if skips_animation {
+            app.finish_animation();
+        }
     }
+    Ok(())
+}
+
+/// Shows the page that a turn has led to, or says why there is none.
+fn report_turn(app: &mut App, turned: Result<Turned, TravelError>) -> KeyResult {
+    use PageKind::{Milestone, Text};
+    if turned != Ok(Turned::AtEnd(Milestone)) {
+        pause_for_text(app);
+    }
+    match turned {
+        Err(error) => app.report_travel(Err(error)),
+        Ok(Turned::To(Text)) => {}
+        Ok(Turned::BackOnPath(Text)) => app.ui.status.say("back in the play, where you left it"),
+        Ok(Turned::AtStart(Text)) => return Err("this is the first page".into()),
+        Ok(Turned::AtEnd(Text)) => end_play(app),
+        Ok(Turned::To(Milestone)) => show_saved_page(app, None),
+        Ok(Turned::BackOnPath(Milestone)) => show_saved_page(app, Some("back in the saved run")),
+        Ok(Turned::AtStart(Milestone)) => {
+            show_saved_page(app, Some("this is the start of the saved run"));
+        }
+        // The user may have carried on from the end, and gone back.
+        Ok(Turned::AtEnd(Milestone)) if app.simulation.outlook().replays_known_path() => {
+            milestones::go_to_next(app)?;
+        }
+        Ok(Turned::AtEnd(Milestone)) => {
+            return Err("this is the end of the saved run: N goes back, and s carries on".into());
+        }
+    }
+    Ok(())
+}
+
+fn show_saved_page(app: &mut App, remark: Option<&str>) {
+    milestones::show_milestone(app);
+    if let Some(remark) = remark {
+        app.ui.status.say(remark);
+    }
+    app.report_travel(Ok(()));
 }
 
 /// Describes the play's own solution to the task: a line of introduction, and then a line for each step, if they are
@@ -243,9 +262,7 @@ fn end_of_play_message(app: &App) -> String {
 
 /// Whether a play that replaced another run is at its end, and the user has done nothing since.
 pub(crate) fn has_finished_play(app: &App) -> bool {
-    let narrator = app.simulation.narrator();
-    let is_at_end = narrator.is_in_play() && narrator.next_statement().is_none();
-    is_at_end && !narrator.is_saved_run() && !app.runs.earlier().is_empty()
+    app.simulation.narrator().has_finished_play() && !app.runs.earlier().is_empty()
 }
 
 fn next_lesson(app: &App) -> Option<&'static ShippedPlay> {
@@ -260,31 +277,9 @@ fn next_problem(app: &App) -> Option<Problem> {
 
 /// Returns to the previous text, with the cluster as it was then.
 pub(crate) fn go_to_previous_text(app: &mut App) -> KeyResult {
-    if app.simulation.narrator().is_saved_run() {
-        step_narration(app, Direction::Back);
-        return Ok(());
-    }
     role_play::leave_question(app);
-    pause_for_text(app);
-    match app.simulation.back_to_previous_text() {
-        Ok(true) => {}
-        Ok(false) => return Err("this is the first page".into()),
-        Err(error) => app.report_travel(Err(error)),
-    }
-    Ok(())
-}
-
-/// Moves forward or back through the automatic narration of a saved run.
-fn step_narration(app: &mut App, direction: Direction) {
-    pause_for_text(app);
-    milestones::show_milestone(app);
-    let result = app.simulation.turn_saved_page(direction == Direction::Back);
-    match result {
-        Ok(None) => app.ui.status.say("this is the start of the saved run"),
-        Ok(Some(NextText::Back)) => app.ui.status.say("back in the saved run"),
-        _ => {}
-    }
-    app.report_travel(result.map(|_| ()));
+    let turned = app.simulation.turn_page(Direction::Back);
+    report_turn(app, turned)
 }
 
 /// Pauses the clock, and closes everything but the text.

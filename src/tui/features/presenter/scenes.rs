@@ -22,8 +22,7 @@ pub(crate) fn refresh(app: &mut App) {
     let here = app.simulation.history().here();
     let has_moved = scene.decided_at != Some(here);
     // A play's pages point at the ring and the logs in turn.
-    let is_in_play =
-        app.simulation.narrator().has_texts() && !app.simulation.narrator().is_saved_run();
+    let is_in_play = app.simulation.narrator().has_own_pages();
     if app.ui.clock.is_running() || app.simulation.servers().is_live() || is_in_play {
         scene.automatic = Scene::Overview;
     } else if !app.simulation.has_requested_work() {

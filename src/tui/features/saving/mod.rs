@@ -101,8 +101,7 @@ fn record_saved_play(app: &mut App, name: &str) {
 
 /// Whether the play that is being saved leaves out steps of the open one.
 fn lacks_rest_of_open_file(app: &App, name: &str) -> bool {
-    let has_left_replay =
-        app.simulation.narrator().saved_run().is_some_and(|run| run.is_cut_short());
+    let has_left_replay = app.simulation.narrator().has_left_saved_run();
     let omission = match app.ui.saving.pending {
         Some(PendingSave::Run(extent)) => extent.omission,
         _ => None,
