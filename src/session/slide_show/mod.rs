@@ -7,6 +7,7 @@ mod run;
 
 use super::{OpenPlay, Page, Simulation};
 use crate::sim::history::{Moment, TravelError};
+use std::fmt;
 use thiserror::Error;
 
 /// The most slides in one file, including the title.
@@ -40,6 +41,20 @@ pub(crate) enum SlidesError {
     Failed { line: u64, why: String },
     #[error(transparent)]
     Travel(#[from] TravelError),
+}
+
+/// Where a slide or a page lies among the pages. Displays as `12a of 20`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct PageCounter {
+    /// Such as `12`, or `12a` for a slide between two pages.
+    pub(crate) number: String,
+    pub(crate) page_count: usize,
+}
+
+impl fmt::Display for PageCounter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {}", self.number, self.page_count)
+    }
 }
 
 /// How a slide is told apart from the one before it.
@@ -144,10 +159,10 @@ impl SlideShow {
         Ok(Self { source, visit, start, omission, page_count, repair_steps_max })
     }
 
-    /// Calls `draw` for each slide after the title, with its number, such as `12a`, and the count of pages.
+    /// Calls `draw` for each slide after the title.
     pub(crate) fn for_each_slide(
         &self,
-        mut draw: impl FnMut(&mut Simulation, SlideKind, (String, usize)) -> Result<(), SlidesError>,
+        mut draw: impl FnMut(&mut Simulation, SlideKind, PageCounter) -> Result<(), SlidesError>,
     ) -> Result<(), SlidesError> {
         let mut page = 0;
         let mut page_count = self.page_count;
@@ -167,7 +182,8 @@ impl SlideShow {
             } else {
                 extra_count += 1;
             }
-            draw(simulation, kind, (format!("{page}{}", letters(extra_count)), page_count))
+            let number = format!("{page}{}", letters(extra_count));
+            draw(simulation, kind, PageCounter { number, page_count })
         })
     }
 }

@@ -42,7 +42,7 @@ fn draw_slides(window: &App, show: &SlideShow, size: (u16, u16)) -> Result<Strin
         if kind == SlideKind::Ending {
             app.ui.show_stores(true);
         }
-        let too_long = SlidesError::TextTooLong(counter.0.clone());
+        let too_long = SlidesError::TextTooLong(counter.number.clone());
         swap(&mut app.simulation, simulation);
         let slide = draw_slide(&mut app, SlidePage { counter: Some(counter), kind }, size);
         swap(&mut app.simulation, simulation);

@@ -1,6 +1,6 @@
 //! What a frame is drawn for.
 
-use crate::session::slide_show::SlideKind;
+use crate::session::slide_show::{PageCounter, SlideKind};
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Medium {
@@ -14,8 +14,8 @@ pub(crate) enum Medium {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct SlidePage {
-    /// Its number, such as `12a`, and the count of the projector's pages. The title has none.
-    pub(crate) counter: Option<(String, usize)>,
+    /// The title has none.
+    pub(crate) counter: Option<PageCounter>,
     pub(crate) kind: SlideKind,
 }
 

@@ -7,8 +7,8 @@ use super::View;
 use super::prose::Prose;
 use crate::raft::ids::NodeId;
 use crate::raft::transport::{InFlight, MessageKind};
-use crate::session::course::practice::is_problem;
-use crate::session::{Page, Simulation};
+
+use crate::session::Page;
 use crate::sim::cluster::event::{EventId, MessageSummary};
 
 /// What the panes may show in a frame. Get it from [`View::shows`].
@@ -106,7 +106,7 @@ impl Disclosure {
             // A lesson shows no diagram unless the user opens one.
             lanes: !narrator.is_lesson(),
             events_after: narrator.last_setup_event(),
-            deletions_after: last_event_of_practice_setup(simulation).unwrap_or_default(),
+            deletions_after: simulation.pages().last_secret_event().unwrap_or_default(),
             // The played server must be able to read the message that it gets.
             verdicts: explanations
                 || !sees_all
@@ -131,11 +131,6 @@ impl Disclosure {
         let text = if self.viewpoint.is_some() { "hidden from you" } else { "after your answer" };
         (!self.explanations).then_some(text)
     }
-}
-
-fn last_event_of_practice_setup(simulation: &Simulation) -> Option<EventId> {
-    let event = simulation.quiz().last_event_of_setup(simulation.page()?)?;
-    simulation.play().filter(|(open, _)| is_problem(&open.play)).map(|_| event)
 }
 
 /// Whether a text around a question keeps the `!`. A play that has explained the mark also keeps it during a repair,

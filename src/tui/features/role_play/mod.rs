@@ -48,16 +48,6 @@ fn has_be_statement(statements: &[Statement]) -> bool {
     statements.iter().any(|statement| matches!(statement.what, Instruction::Be(_)))
 }
 
-/// The server that the last `be` among these statements names. `None` if there is no `be`, or if it ends the role play.
-fn server_played_after(statements: &[Statement]) -> Option<NodeId> {
-    for statement in statements.iter().rev() {
-        if let Instruction::Be(server) = statement.what {
-            return server;
-        }
-    }
-    None
-}
-
 /// Starts playing this server, or stops if `None`, and reports the result.
 pub(crate) fn play_as_server(app: &mut App, server: Option<NodeId>) {
     let was_playing = app.ui.role_play.played().is_some();
@@ -242,10 +232,10 @@ pub(crate) fn apply_be_statements(app: &mut App) {
     app.ui.role_play.be_read_up_to = Some(position);
     let statements = &open.play.statements;
     if position > old_position && has_be_statement(&statements[old_position..position]) {
-        switch_role(app, server_played_after(&statements[old_position..position]));
+        switch_role(app, app.simulation.narrator().played_server());
     } else if position < old_position && has_be_statement(&statements[position..old_position]) {
         app.ui.role_play.played = None;
-        switch_role(app, server_played_after(&statements[..position]));
+        switch_role(app, app.simulation.narrator().played_server());
     }
 }
 

@@ -1,6 +1,7 @@
 //! The first line of the presenter view: who leads, or how the election stands, and where the run is.
 
 use crate::session::Page;
+use crate::session::slide_show::PageCounter;
 use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::now::offers::ZOOM_LABEL;
 use crate::tui::screen::bars::{candidates, header};
@@ -56,13 +57,13 @@ pub(super) fn draw_headline(
     if offers_zoom {
         let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
     }
-    if let Some((number, count)) = page_counter(view) {
+    if let Some(counter) = page_counter(view) {
         // After other words, the numbers would read as a count of votes.
         if !status.is_empty() {
             let divider = if theme.is_ascii() { '|' } else { '│' };
             status = format!("{} {divider} ", status.trim_end());
         }
-        let _ = write!(status, "{number} of {count} ");
+        let _ = write!(status, "{counter} ");
     }
     let mut status_with_clock = status.clone();
     if area.width >= WIDTH_FOR_CLOCK
@@ -99,10 +100,14 @@ pub(super) fn draw_headline(
 }
 
 /// The number of this page or slide, and how many pages there are.
-fn page_counter(view: &View<'_>) -> Option<(String, usize)> {
+fn page_counter(view: &View<'_>) -> Option<PageCounter> {
     match view.ui.display.medium().slide() {
         Some(slide) => slide.counter.clone(),
-        None => view.simulation.pages().counts().map(|texts| (texts.told.to_string(), texts.all)),
+        None => view
+            .simulation
+            .pages()
+            .counts()
+            .map(|texts| PageCounter { number: texts.told.to_string(), page_count: texts.all }),
     }
 }
 

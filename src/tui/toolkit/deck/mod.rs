@@ -5,6 +5,7 @@
 use super::print;
 use super::svg::{DefaultColors, Picture, bidi, pixel_size, svg, xml_text};
 use crate::raft::text::checksum;
+use crate::session::slide_show::PageCounter;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -20,8 +21,8 @@ const BUTTONS: &str = "<nav hidden><button>Previous</button><button>Next</button
 pub(crate) struct Slide {
     /// Its first row is a headline.
     pub(crate) frame: Buffer,
-    /// Its number, and the count of pages. Without one, the first paragraph is the heading.
-    pub(crate) counter: Option<(String, usize)>,
+    /// Without a counter, the first paragraph is the heading.
+    pub(crate) counter: Option<PageCounter>,
     pub(crate) paragraphs: Vec<Line<'static>>,
     /// The lines in each server's cells: its name, role, term and log.
     pub(crate) table: Vec<[Vec<String>; 4]>,
@@ -71,7 +72,7 @@ fn section(slide: Slide, colors: DefaultColors) -> String {
     let Slide { frame, counter, paragraphs, table, facts } = slide;
     let mut paragraphs = paragraphs.iter().filter(|line| line.width() > 0).map(paragraph);
     let (id, mut text) = match &counter {
-        Some((number, count)) => (number.as_str(), format!("<h2>{number} of {count}</h2>")),
+        Some(counter) => (counter.number.as_str(), format!("<h2>{counter}</h2>")),
         None => ("0", format!("<h1>{}</h1>", paragraphs.next().unwrap_or_default())),
     };
     text.extend(paragraphs.map(|paragraph| format!("<p>{paragraph}</p>")));
