@@ -19,7 +19,7 @@ const QUESTIONS_ABOUT_TEACHING: [&str; 21] = [
     "role_play",
     "Page::",
     ".page()",
-    "page_ahead",
+    "pages().ahead",
     "narrator",
     "quiz",
     "attempt()",

@@ -274,7 +274,7 @@ impl<'a> Narrator<'a> {
     }
 
     /// Whether a saved run is open, with automatic narration.
-    pub(crate) fn is_saved_run(self) -> bool {
+    pub(in crate::session) fn is_saved_run(self) -> bool {
         self.story.narration().is_some()
     }
 

@@ -259,6 +259,14 @@ impl<'a> Pages<'a> {
         !self.narrator.is_saved_run()
     }
 
+    /// If a play has brought the run here in one step from text to text, returns the last event before that step.
+    pub(crate) fn last_event_before_play_step(self) -> Option<EventId> {
+        let narrator = self.narrator;
+        let is_at_text = self.is_at_text() && narrator.is_in_play() && !narrator.is_saved_run();
+        (is_at_text || narrator.is_playing_to_text())
+            .then(|| narrator.last_event_of_previous_text())
+    }
+
     /// In a practice problem, the last of the events that only set up the current question. They are not shown, because
     /// they could be the answer to the next one.
     pub(crate) fn last_secret_event(self) -> Option<EventId> {

@@ -433,12 +433,7 @@ impl<'a> View<'a> {
 
     /// If a play has brought the run here in one step from text to text, returns the last event before that step.
     pub(crate) fn last_event_before_play_step(&self) -> Option<EventId> {
-        let narrator = self.simulation.narrator();
-        let is_at_text = self.simulation.pages().is_at_text()
-            && narrator.is_in_play()
-            && !narrator.is_saved_run();
-        (is_at_text || narrator.is_playing_to_text())
-            .then(|| narrator.last_event_of_previous_text())
+        self.simulation.pages().last_event_before_play_step()
     }
 
     /// Whether there is an earlier run to return to.

@@ -4,6 +4,7 @@ use crate::support::window::TestWindow;
 use granary::session::saved::saving::saved_text;
 use granary::session::{Page, Simulation, all_shipped};
 use granary::tui::features::presenter;
+use granary::tui::features::role_play::state::{PlayedServer, RolePlayStage};
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (190, 50)];
 
@@ -202,4 +203,15 @@ fn the_arrows_alone_go_through_the_lecture_and_back() {
     assert!(has_ended, "{}", window.shown());
     let is_back = (0..400).any(|_| window.keys("Left").status_line() == "this is the first page");
     assert!(is_back, "{}", window.shown());
+}
+
+#[test]
+fn going_back_to_a_saved_run_drops_the_question_of_a_role_play() {
+    let stage = |window: &TestWindow| window.app.ui.role_play.played().map(PlayedServer::stage);
+    let mut window = TestWindow::at(saved_run());
+    window.finish_work();
+    window.line("be s2").line("elect s3; flush");
+    assert_eq!(stage(&window), Some(RolePlayStage::Asked));
+    window.keys("N").sees("back in the saved run");
+    assert_eq!(stage(&window), Some(RolePlayStage::Free));
 }

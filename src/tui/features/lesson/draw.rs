@@ -316,7 +316,7 @@ fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
     let settings = view.cluster.setup().node;
     let narrator = simulation.narrator();
-    let situation = if narrator.is_saved_run() {
+    let situation = if narrator.has_left_saved_run() {
         "This is no longer the saved run"
     } else if !narrator.has_diverged() {
         "You went back in time"
