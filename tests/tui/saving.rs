@@ -3,6 +3,7 @@
 use crate::support::cli::Folder;
 use crate::support::shell::shell;
 use crate::support::window::TestWindow;
+use crate::support::window::live::FakeScreen;
 use crate::support::window::scenarios::after;
 use granary::ids::Tick;
 use granary::play::parse_play;
@@ -12,6 +13,7 @@ use granary::session::saved::saving::whole_text;
 use granary::session::{At, Simulation};
 use granary::tui::features::prompt::state::Prompt;
 use granary::tui::features::saving::{self, ExportError};
+use granary::tui::frontends::window::Window;
 use granary::tui::state::{LoopRequest, PromptKind};
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
 
@@ -331,4 +333,43 @@ fn a_printed_command_that_fits_a_row_is_not_split() {
     let (name, _) = saved(window.keys("1 t s s s s x s s N W")).expect("it is written");
     saving::saved(&mut window.app, &name, Ok(()));
     window.sees("granary-tui 5-servers-tick-4.play --at 'line 11'");
+}
+
+/// A play whose rest takes more steps than a key runs at once, with the prompt ready to save it.
+fn about_to_save_a_long_play() -> TestWindow {
+    let mut window = TestWindow::playing("cluster 3\ntick 20000\nsubmit set last 1\n");
+    window.keys("W");
+    window
+}
+
+#[test]
+fn the_rest_of_a_long_play_runs_in_slices_before_it_is_saved() {
+    let mut window = about_to_save_a_long_play();
+    assert_eq!(window.send(&Input::Key(Key::plain(KeyCode::Enter))), LoopRequest::Nothing);
+    window.sees("saving the rest of the play; Esc stops").finish_work();
+    let LoopRequest::Save { text, .. } = window.app.outbox.take_request() else {
+        panic!("{}", window.shown())
+    };
+    assert!(text.contains("tick 20000") && text.contains("set last 1"), "{text}");
+    assert_eq!(window.view().now(), Tick(0));
+}
+
+#[test]
+fn escape_stops_a_long_save() {
+    let mut window = about_to_save_a_long_play();
+    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
+    assert_eq!(window.press(Key::plain(KeyCode::Esc)), LoopRequest::Nothing);
+    window.sees("stopped: nothing was saved");
+}
+
+#[test]
+fn quitting_waits_for_a_long_save() {
+    let mut window = about_to_save_a_long_play();
+    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
+    let mut live = Window::new(window.app, FakeScreen::default());
+    // By now, a key no longer waits for ordinary work.
+    live.device.now.set(60_000_000);
+    assert!(live.turn(&[Input::Key(Key::char('q'))]));
+    assert!(!live.app.has_work());
+    assert_eq!(live.app.outbox.take_request(), LoopRequest::Nothing);
 }

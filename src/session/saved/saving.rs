@@ -14,7 +14,7 @@ use crate::session::parts::journal::session_line::{
     END_OF_TICK, FIRST_STATEMENT, savable, saved_statement,
 };
 use crate::session::reloading::has_user_work;
-use crate::session::simulation::Simulation;
+use crate::session::simulation::{BranchEnd, Simulation};
 use crate::sim::cluster::{EventBuffer, NodeView, Setup};
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::field::Field;
@@ -211,15 +211,21 @@ impl Omission {
     }
 }
 
-/// Like [`saved_text`], but includes what lies ahead.
+/// Begins the work for [`branch_text`].
+pub(crate) fn begin_branch_text(simulation: &Simulation) -> Result<BranchEnd, TravelError> {
+    let mut marked = simulation.clone();
+    marked.mark(CURRENT_MOMENT);
+    BranchEnd::begin(&marked)
+}
+
+/// Like [`saved_text`], but includes what lies ahead, up to `end`.
 pub(crate) fn branch_text(
     simulation: &Simulation,
+    end: BranchEnd,
     title: &str,
 ) -> Result<(String, SavedExtent), SaveError> {
     let moment = simulation.history().here();
-    let mut marked = simulation.clone();
-    marked.mark(CURRENT_MOMENT);
-    let copy = marked.copy_at_end_of_branch()?;
+    let copy = end.into_copy();
     let at_end = copy.as_ref().unwrap_or(simulation);
     match play_text_with_next_line(at_end, title) {
         // A session has the play and all branches, and resumes at the current moment.

@@ -1,7 +1,7 @@
 //! Time travel: moves to any moment of the history, and updates the play and the task to match.
 
 use super::Simulation;
-use super::opening::branch_end::BranchEnd;
+
 use crate::raft::ids::Tick;
 use crate::sim::cluster::Action;
 use crate::sim::history::travel::Stop;
@@ -33,13 +33,6 @@ impl Simulation {
             self.prepare_narration(self.history.here())?;
         }
         Ok(())
-    }
-
-    /// A copy that has gone through what lies ahead. Returns `None` if nothing does.
-    pub(crate) fn copy_at_end_of_branch(&self) -> Result<Option<Self>, TravelError> {
-        let mut end = BranchEnd::begin(self)?;
-        end.work(usize::MAX);
-        Ok(end.into_copy())
     }
 
     /// Goes forward by one tick, along the known path or by a new action.

@@ -2,6 +2,7 @@
 
 use super::recording::{cast, frames_so_far, picture};
 use super::slides;
+use crate::session::simulation::BranchEnd;
 use crate::tui::cluster_panes::logs::slide::slide;
 use crate::tui::parsers::file_name::{
     LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, RECORDING_EXTENSION,
@@ -45,18 +46,11 @@ impl App {
         }
     }
 
-    /// Renders the open play or the whole branch as slides. The error is a sentence for the user.
-    pub(crate) fn render_slides(&self) -> Result<String, String> {
+    /// Renders the open play or the branch up to `end` as slides. The error is a sentence for the user.
+    pub(crate) fn render_slides(&self, end: BranchEnd) -> Result<String, String> {
         let ends_here = false;
         let mut app = self.copy_for_export();
-        let narrator = self.simulation.narrator();
-        let is_in_story = narrator.has_own_pages() && !narrator.has_diverged();
-        // The slides of a story have all its pages anyway.
-        if !is_in_story
-            && self.simulation.attempt().is_none()
-            && let Some(at_end) =
-                self.simulation.copy_at_end_of_branch().map_err(|error| error.to_string())?
-        {
+        if let Some(at_end) = end.into_copy() {
             app.simulation = at_end;
         }
         slides::html(&app, slides::DEFAULT_SIZE, ends_here)

@@ -10,7 +10,7 @@ use crate::sim::play::print::statement_text;
 use crate::tui::features::actions::no_leader;
 use crate::tui::features::stepping::message_report;
 use crate::tui::features::what_if::answers;
-use crate::tui::features::{alarm, chaos, find, lesson, reload, role_play, selection};
+use crate::tui::features::{alarm, chaos, find, lesson, reload, role_play, saving, selection};
 use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::App;
 use crate::tui::view_model::{KeyRefusal, KeyResult};
@@ -31,6 +31,7 @@ impl App {
     pub fn has_work(&self) -> bool {
         self.simulation.is_opening()
             || self.ui.what_if.is_analysing()
+            || self.ui.saving.is_preparing()
             || (self.simulation.is_busy()
                 && !self.ui.has_unread_alarm_or_note()
                 && !self.ui.role_play.pauses_run())
@@ -38,6 +39,11 @@ impl App {
 
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
     pub fn work(&mut self, steps: usize) {
+        if self.ui.saving.is_preparing() {
+            saving::continue_preparing(self, steps);
+            self.mark_unsettled();
+            return;
+        }
         if self.simulation.has_requested_work()
             || self.simulation.is_opening()
             || self.ui.what_if.is_analysing()
@@ -128,7 +134,7 @@ impl App {
 
     /// Cancels the work that the user requested. Returns whether there was any.
     pub(crate) fn cancel_work(&mut self) -> bool {
-        if answers::stop_analysis(self) {
+        if saving::stop_preparing(self) || answers::stop_analysis(self) {
             return true;
         }
         let search_progress =
@@ -261,7 +267,7 @@ impl App {
         let needs_layout = true;
         self.make_up_for_frame(needs_layout);
         self.ui.status.schedule_expiry(self.now, self.simulation.view().leader());
-        if count == 0 {
+        if count == 0 || self.ui.saving.is_preparing() {
             return;
         }
         let was_at_end = self.simulation.narrator().is_at_end_of_saved_run();

@@ -18,7 +18,7 @@ use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};
-use crate::tui::toolkit::input::Input;
+use crate::tui::toolkit::input::{Input, Key, KeyCode};
 use crate::tui::toolkit::pace::{
     ANSWER_TIME, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN, FrameLimiter,
 };
@@ -237,6 +237,13 @@ impl<D: Device> Window<D> {
         if !self.app.ui.what_if.is_editing() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
+        // A key other than Esc could change the run that is being saved, or quit before the file is written.
+        while self.app.ui.saving.is_preparing()
+            && !matches!(input, Input::Resize)
+            && *input != Input::Key(Key::plain(KeyCode::Esc))
+        {
+            self.work();
+        }
         if *input == Input::Resize {
             self.app.resize(size_of_screen(&self.device));
         }
@@ -410,13 +417,16 @@ impl<D: Device> Window<D> {
         if !self.app.has_work() {
             return false;
         }
-        if self.app.simulation.narrator().is_playing_to_text() {
+        if self.app.simulation.narrator().is_playing_to_text() && !self.app.ui.saving.is_preparing()
+        {
             return self.animate_to_text(start);
         }
         self.mark_changed();
         let steps = self.step_batch.of(SLICE_STEPS_MAX);
         self.app.work(usize::try_from(steps).unwrap_or(usize::MAX));
         self.step_batch.took(steps, self.device.now().saturating_sub(start));
+        let request = self.app.outbox.take_request();
+        self.handle_request(&request);
         true
     }
 

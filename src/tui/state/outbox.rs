@@ -39,12 +39,12 @@ pub struct Outbox {
 }
 
 impl Outbox {
-    /// Sets the request that the current input returns.
+    /// Sets the request that the current input returns, or that follows the current slice of work.
     pub(crate) fn send(&mut self, request: LoopRequest) {
         self.request = request;
     }
 
-    pub(crate) fn take_request(&mut self) -> LoopRequest {
+    pub fn take_request(&mut self) -> LoopRequest {
         take(&mut self.request)
     }
 

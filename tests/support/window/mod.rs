@@ -149,11 +149,11 @@ impl TestWindow {
         self
     }
 
-    /// Presses a key, and finishes the resulting work.
+    /// Presses a key, and finishes the resulting work. Returns the request of either.
     pub fn press(&mut self, key: Key) -> LoopRequest {
         let request = self.send(&Input::Key(key));
         self.finish_work();
-        request
+        if request == LoopRequest::Nothing { self.app.outbox.take_request() } else { request }
     }
 
     /// Finishes all pending work.

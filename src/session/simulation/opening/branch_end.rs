@@ -35,7 +35,7 @@ impl BranchEnd {
 
     /// Runs about `steps` steps, and returns whether the copy has gone as far as it will. It stays before the rest of a
     /// play that fails, goes back or takes too long.
-    pub(crate) fn work(&mut self, steps: usize) -> bool {
+    pub(crate) fn advance(&mut self, steps: usize) -> bool {
         let (Some(mut running), Some(reached)) = (self.running.take(), &mut self.reached) else {
             return true;
         };

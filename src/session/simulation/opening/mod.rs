@@ -2,7 +2,7 @@
 //!
 //! The statements up to there run in slices, so that a window can show progress and cancel.
 
-pub(crate) mod branch_end;
+pub(super) mod branch_end;
 mod old_session;
 pub mod reloading;
 mod restore;

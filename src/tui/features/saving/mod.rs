@@ -9,9 +9,12 @@ pub(crate) mod keys;
 pub(crate) mod replacing;
 pub(crate) mod state;
 
+use crate::session::Simulation;
 use crate::session::saved::saving::{
-    Omission, SavedExtent, branch_text, open_at_end, open_at_line,
+    Omission, SavedExtent, begin_branch_text, branch_text, open_at_end, open_at_line,
 };
+use crate::session::simulation::BranchEnd;
+use crate::sim::history::TravelError;
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::features::prompt::state::Prompt;
@@ -20,7 +23,10 @@ use crate::tui::parsers::file_name::{
     split_extension,
 };
 use crate::tui::state::{App, LoopRequest, PromptKind};
-use state::{PendingSave, SavedFile};
+use state::{PendingSave, PreparingSave, SavedFile};
+
+/// The most steps that the key runs itself. Most plays are shorter, and so are saved at once.
+const STEPS_AT_ONCE: usize = 20_000;
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,25 +41,71 @@ pub enum ExportError {
 pub(crate) fn save_as(app: &mut App, input: &str) -> Result<(), String> {
     let name = file_name::parse(input, app.preferences.home.as_deref())?;
     let (stem, _) = split_extension(&name);
-    let mut pending = None;
-    let text = if let Some(text) = app.render_for_extension(&name) {
-        text
-    } else if app.ui.shown_answers().is_some_and(|pane| !pane.are_logs_loaded()) {
+    let overwrite = app.ui.prompt.is_overwrite_confirmed(&name);
+    if let Some(text) = app.render_for_extension(&name) {
+        app.ui.saving.pending = None;
+        app.outbox.send(LoopRequest::Save { name, text, over: overwrite });
+        return Ok(());
+    }
+    if app.ui.shown_answers().is_some_and(|pane| !pane.are_logs_loaded()) {
         return Err(format!(
             "there is no run to save, only a slide: type {stem}{LOGS_PICTURE_EXTENSION}"
         ));
-    } else if name.ends_with(SLIDES_EXTENSION) {
-        app.render_slides()?
+    }
+    let end = begin_branch_end(&app.simulation, &name).map_err(|error| error.to_string())?;
+    prepare(app, PreparingSave { name, overwrite, end }, STEPS_AT_ONCE)
+}
+
+/// Begins to go through as much of what lies ahead as a file of this name includes.
+fn begin_branch_end(simulation: &Simulation, name: &str) -> Result<BranchEnd, TravelError> {
+    if !name.ends_with(SLIDES_EXTENSION) {
+        return begin_branch_text(simulation);
+    }
+    let narrator = simulation.narrator();
+    let is_in_story = narrator.has_own_pages() && !narrator.has_diverged();
+    // The slides of a story have all its pages anyway.
+    if is_in_story || simulation.attempt().is_some() {
+        return Ok(BranchEnd::default());
+    }
+    BranchEnd::begin(simulation)
+}
+
+/// Runs about `steps` steps of what lies ahead. At its end, asks the event loop to write the file.
+fn prepare(app: &mut App, mut save: PreparingSave, steps: usize) -> Result<(), String> {
+    let has_arrived = save.end.advance(steps);
+    if !has_arrived {
+        app.ui.saving.preparing = Some(Box::new(save));
+        return Ok(());
+    }
+    let PreparingSave { name, overwrite, end } = save;
+    let (text, pending) = if name.ends_with(SLIDES_EXTENSION) {
+        (app.render_slides(end)?, None)
     } else {
-        let (text, extent) = branch_text(&app.simulation, file_name::title(&name))
+        let (text, extent) = branch_text(&app.simulation, end, file_name::title(&name))
             .map_err(|error| error.to_string())?;
-        pending = Some(PendingSave::Run(extent));
-        text
+        (text, Some(PendingSave::Run(extent)))
     };
-    let overwrite = app.ui.prompt.is_overwrite_confirmed(&name);
     app.ui.saving.pending = pending;
     app.outbox.send(LoopRequest::Save { name, text, over: overwrite });
     Ok(())
+}
+
+/// Continues a save that has to run the rest of a long play first. On failure, reopens the prompt.
+pub(crate) fn continue_preparing(app: &mut App, steps: usize) {
+    let Some(save) = app.ui.saving.preparing.take() else { return };
+    let name = save.name.clone();
+    if let Err(error) = prepare(app, *save, steps) {
+        open_save_prompt(app, &name).fail(error);
+    }
+}
+
+/// Drops a save that is being prepared. Returns whether there was one.
+pub(crate) fn stop_preparing(app: &mut App) -> bool {
+    let had_work = app.ui.saving.preparing.take().is_some();
+    if had_work {
+        app.ui.status.say("stopped: nothing was saved");
+    }
+    had_work
 }
 
 /// Reports the result of a save. On failure, reopens the prompt.

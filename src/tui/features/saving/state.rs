@@ -2,13 +2,23 @@
 
 use crate::session::saved::hand_in::Standing;
 use crate::session::saved::saving::SavedExtent;
+use crate::session::simulation::BranchEnd;
 use crate::sim::history::Moment;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SavingState {
     /// Changes only when a save has succeeded.
     pub(super) file: Option<SavedFile>,
+    pub(super) preparing: Option<Box<PreparingSave>>,
     pub(super) pending: Option<PendingSave>,
+}
+
+/// A save that waits for a copy to run the rest of the open play. The run itself must not change meanwhile.
+#[derive(Clone, Debug)]
+pub(super) struct PreparingSave {
+    pub(super) name: String,
+    pub(super) overwrite: bool,
+    pub(super) end: BranchEnd,
 }
 
 #[derive(Clone, Debug)]
@@ -27,6 +37,10 @@ pub(super) enum PendingSave {
 }
 
 impl SavingState {
+    pub(crate) fn is_preparing(&self) -> bool {
+        self.preparing.is_some()
+    }
+
     /// The name of the file that the run was last saved to, and whether that file ends at this moment.
     pub(crate) fn last_file(&self, end: Moment) -> Option<(&str, bool)> {
         self.file.as_ref().map(|file| (file.name.as_str(), file.end == Some(end)))
