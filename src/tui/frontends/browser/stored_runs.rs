@@ -44,7 +44,7 @@ pub(super) struct RunWriter {
     /// The number of bytes before the session of the current run.
     head_len: usize,
     has_chaos: bool,
-    /// [`App::run_switches`] at the last call.
+    /// The count of switches between runs at the last call.
     run_switches: u64,
 }
 
