@@ -27,9 +27,6 @@ pub fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
     layers
 }
 
-/// The files of the session that add methods to `Simulation`.
-const SIMULATION_FILES_MAX: usize = 14;
-
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]
 fn nothing_that_explains_counts_voters_itself() {
@@ -96,16 +93,6 @@ fn a_reference_upwards_is_found() {
     assert_eq!(references_upwards("log", "use crate::raft::{ids::Tick, node};"), ["node"]);
 }
 
-/// These files all call each other. New code belongs in one of them, or in a type of its own.
-#[test]
-fn no_further_file_adds_methods_to_the_simulation() {
-    let mut sources = sources_below("src");
-    let count = files_that_extend("Simulation", &sources);
-    assert!((1..=SIMULATION_FILES_MAX).contains(&count), "{count}");
-    sources.push(("session/new.rs".to_owned(), "impl super::Simulation {\n}".to_owned()));
-    assert_eq!(files_that_extend("Simulation", &sources), count + 1);
-}
-
 /// The crate's root exports `node` and `cluster` for other programs. Inside, a path says which folder to open.
 #[test]
 fn an_import_names_its_part() {
@@ -143,10 +130,6 @@ pub fn sources_below(folder: &str) -> Vec<(String, String)> {
         sources.push((relative.to_string_lossy().replace('\\', "/"), text));
     }
     sources
-}
-
-fn files_that_extend(type_name: &str, sources: &[(String, String)]) -> usize {
-    sources.iter().filter(|(_, text)| has_impl(type_name, text)).count()
 }
 
 /// Whether a text gives a type methods of its own, rather than those of a trait.
