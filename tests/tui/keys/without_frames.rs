@@ -124,16 +124,19 @@ fn position_of(app: &App) -> impl PartialEq + std::fmt::Debug {
 
 fn random_inputs(rng: &mut SeededRng, (width, height): (u16, u16)) -> Vec<Input> {
     let phrases: Vec<_> = PHRASES.split('|').collect();
+    let columns: Vec<_> = (0..width).collect();
+    let rows: Vec<_> = (0..height).collect();
+    let characters: Vec<_> = ('!'..='~').collect();
     let mut inputs = Vec::new();
     // Bounded: each round adds an input.
     while inputs.len() < INPUTS {
-        let column = *pick(rng, &Vec::from_iter(0..width));
-        let row = *pick(rng, &Vec::from_iter(0..height));
+        let column = *pick(rng, &columns);
+        let row = *pick(rng, &rows);
         match rng.range(0..=19) {
             0 => inputs.push(Input::Wheel { up: rng.percent(50), column, row }),
             1 => inputs.push(Input::Click { column, row: height - 1 }),
             2 => inputs.push(Input::Click { column, row }),
-            3 => inputs.push(Input::Key(Key::char(*pick(rng, &Vec::from_iter('!'..='~'))))),
+            3 => inputs.push(Input::Key(Key::char(*pick(rng, &characters)))),
             _ => {
                 let phrase = pick(rng, &phrases).trim().replace('#', &rng.range(1..=5).to_string());
                 match phrase.strip_prefix(':').filter(|line| !line.starts_with(' ')) {

@@ -8,12 +8,13 @@ use granary::node::Role;
 use granary::session::Page;
 use granary::session::course::role_play::ServerQuestion;
 use granary::tui::features::role_play::continue_if_due;
+use granary::tui::features::role_play::state::PlayedServer;
 use granary::tui::features::role_play::state::RolePlayStage;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)];
 
 fn stage(window: &TestWindow) -> Option<RolePlayStage> {
-    window.app.ui.role_play.played().map(|played| played.stage())
+    window.app.ui.role_play.played().map(PlayedServer::stage)
 }
 
 /// Asserts that the reading column contains `words`, ignoring line breaks.

@@ -9,7 +9,6 @@ const BACKWARD: bool = true;
 const FORWARD: bool = false;
 
 pub(crate) const TO_CAUSE: KeyHandler = fallible!(super::walk_causes, BACKWARD);
-
 pub(crate) const TO_EFFECT: KeyHandler = fallible!(super::walk_causes, FORWARD);
 pub(crate) const OPEN_DETAILS: KeyHandler = |app| app.ui.open_overlay(Overlay::Details(None));
 
