@@ -3,8 +3,8 @@
 //! Keys use what a frame computes, such as the selection that has followed the leader, and the size of a page. If an input
 //! arrives before the frame for the previous one, that frame is prepared without being drawn.
 //!
-//! Ticks of the running clock are the exception. The footer names the server that `x` will crash, and that must stay true
-//! until the next frame, even if the leader has changed.
+//! The running clock and live server processes are the exception. The footer names the server that `x` will crash, and
+//! that must stay true until the next frame, even if the leader has changed.
 
 use crate::tui::features::causes::questions;
 use crate::tui::features::what_if::answers;
@@ -32,17 +32,22 @@ impl App {
     }
 
     /// Brings the window into the state in which it handles this input.
-    pub(crate) fn prepare_for(&mut self, input: &Input) {
-        // Text that arrives as thousands of keys needs no layout for each.
-        let is_text = matches!(input, Input::Key(key) if key.types())
-            && (self.ui.prompt.is_open() || self.ui.what_if.is_editing());
-        self.make_up_for_frame(!is_text);
+    pub(super) fn prepare_for(&mut self, input: &Input) {
+        self.make_up_for_frame_before(input);
         // The clock may have ticked since the last frame.
         stepping::follow_run(self);
         selection::follow_message(self);
     }
 
-    /// Does the work of the frame that would have followed the user's last change, unless there has been one.
+    /// Like [`Self::make_up_for_frame`], with as much of the frame as this input needs.
+    pub(crate) fn make_up_for_frame_before(&mut self, input: &Input) {
+        // Text that arrives as thousands of keys needs no layout for each.
+        let is_text = matches!(input, Input::Key(key) if key.types())
+            && (self.ui.prompt.is_open() || self.ui.what_if.is_editing());
+        self.make_up_for_frame(!is_text);
+    }
+
+    /// Prepares the frame after the user's last change, if that frame was skipped.
     pub(super) fn make_up_for_frame(&mut self, needs_layout: bool) {
         let Some(changed_at) = self.recent_input.take_unsettled() else { return };
         // A page counts as shown from the time of that change.

@@ -37,6 +37,13 @@ impl App {
                 && !self.ui.role_play.pauses_run())
     }
 
+    /// Whether any of the pending work is there because the user asked for it, and not because the clock runs.
+    pub(crate) fn has_requested_work(&self) -> bool {
+        self.simulation.has_requested_work()
+            || self.simulation.is_opening()
+            || self.ui.what_if.is_analysing()
+    }
+
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
     pub fn work(&mut self, steps: usize) {
         if self.ui.saving.is_preparing() {
@@ -44,10 +51,7 @@ impl App {
             self.mark_unsettled();
             return;
         }
-        if self.simulation.has_requested_work()
-            || self.simulation.is_opening()
-            || self.ui.what_if.is_analysing()
-        {
+        if self.has_requested_work() {
             self.mark_unsettled();
         }
         if self.simulation.is_opening() {
@@ -263,7 +267,7 @@ impl App {
 
     /// Advances the running clock, unless other work is pending.
     pub fn pass_ticks(&mut self, count: u64) {
-        // Otherwise the next key would follow the leader that these ticks elect, which no frame has named.
+        // Settle before the ticks, so that the next key acts on the server that the footer names.
         let needs_layout = true;
         self.make_up_for_frame(needs_layout);
         self.ui.status.schedule_expiry(self.now, self.simulation.view().leader());

@@ -248,7 +248,7 @@ impl<D: Device> Window<D> {
             self.app.resize(size_of_screen(&self.device));
         }
         // No frame is drawn between the keys of a burst, and this key may leave the run or the lesson.
-        self.app.prepare_for(input);
+        self.app.make_up_for_frame_before(input);
         self.app.simulation.saved_focus = self.app.focus_words();
         self.save_lesson_progress();
         let now = self.device.now();

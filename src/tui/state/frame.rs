@@ -1,5 +1,5 @@
-//! What is computed for a frame before it is drawn. All of it follows from the simulation, the [`Ui`](super::Ui) and the
-//! size of the screen.
+//! What is computed for a frame before it is drawn. It is derived from the simulation, the [`Ui`](super::Ui), the time
+//! and the size of the screen.
 
 use super::layout::{Layout, SizeClass};
 use super::{LogSpace, Pane, Scene};
@@ -25,12 +25,10 @@ pub(crate) struct Frame {
 /// What the panes need to know about the layout, before a long status line covers any of them.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct PaneAreas {
-    pub(crate) size_class: SizeClass,
     /// The frame has the Store pane, so the logs need no strip for the stores.
     pub(crate) has_store_pane: bool,
     /// See [`Layout::has_band`].
     pub(crate) has_band: bool,
-
     /// The area of the Now pane, below its heading. Empty if the frame does not have that pane.
     pub(crate) now_area: Rect,
     /// The area of the server table, below its titles.
@@ -57,7 +55,7 @@ impl Frame {
     }
 
     pub(crate) fn size_class(&self) -> SizeClass {
-        self.areas.size_class
+        self.screen_size.map(|(width, height)| SizeClass::of(width, height)).unwrap_or_default()
     }
 
     /// The space reserved for the logs of the open play.
@@ -82,17 +80,14 @@ impl Frame {
     }
 
     /// Records the size of the screen. This comes before the layout, because the panes' heights depend on it.
-    pub(crate) fn set_size(&mut self, (width, height): (u16, u16)) {
-        self.areas.size_class = SizeClass::of(width, height);
-        self.screen_size = Some((width, height));
+    pub(crate) fn set_size(&mut self, size: (u16, u16)) {
+        self.screen_size = Some(size);
     }
 
     pub(crate) fn set_layout(&mut self, layout: Layout) {
         self.areas = PaneAreas {
-            size_class: self.areas.size_class,
             has_store_pane: layout.place(Pane::Store).is_some(),
             has_band: layout.has_band,
-
             now_area: layout.inner(Pane::Now),
             logs_area: layout.inner(Pane::Logs),
         };

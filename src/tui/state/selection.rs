@@ -7,6 +7,8 @@ use crate::raft::ids::NodeId;
 pub struct Selection {
     server: NodeId,
     follows_leader: bool,
+    /// The server that was selected before the command that is now running.
+    server_before_work: Option<NodeId>,
     focus: Pane,
     is_on_entry: bool,
     is_text_focused: bool,
@@ -17,6 +19,7 @@ impl Default for Selection {
         Self {
             server: NodeId(1),
             follows_leader: true,
+            server_before_work: None,
             focus: Pane::default(),
             is_on_entry: false,
             is_text_focused: true,
@@ -35,7 +38,7 @@ impl Selection {
     pub fn select(&mut self, node: NodeId, node_count: usize) -> bool {
         let exists = node.0 > 0 && node.slot() < node_count;
         if exists {
-            self.server = node;
+            self.move_to(node);
             self.follows_leader = false;
         }
         exists
@@ -44,6 +47,15 @@ impl Selection {
     /// Selects a server without the user having chosen it, so a selection that follows the leader goes on doing so.
     pub fn move_to(&mut self, node: NodeId) {
         self.server = node;
+        self.server_before_work = None;
+    }
+
+    /// Selects the leader, if there is one. A leader that is seen in the middle of a command is selected only while it leads,
+    /// because it depends on the machine's speed whether any frame sees it.
+    pub(crate) fn follow(&mut self, leader: Option<NodeId>, is_working: bool) {
+        let fallback = self.server_before_work.unwrap_or(self.server);
+        self.server = leader.unwrap_or(fallback);
+        self.server_before_work = is_working.then_some(fallback);
     }
 
     pub fn follows_leader(&self) -> bool {
@@ -52,6 +64,7 @@ impl Selection {
 
     pub fn set_follows_leader(&mut self, follows_leader: bool) {
         self.follows_leader = follows_leader;
+        self.server_before_work = None;
     }
 
     pub fn focused_pane(&self) -> Pane {

@@ -12,6 +12,7 @@ use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key};
 
 const INPUTS: usize = 80;
+const FRAMES_PER_INPUT: usize = 3;
 
 /// Keys in the order in which a user would press them. `#` is a digit, a word that begins with `:` is a line for the prompt, and `_` is a space in it.
 const PHRASES: &str = "n | n n n n | N | x | r | i | t | P | # | s s s | e e e | E | b | u | U | O | . | R | H | J | a | \
@@ -19,7 +20,7 @@ const PHRASES: &str = "n | n n n n | N | x | r | i | t | P | # | s s s | e e e |
     [ [ ] | Right | Left | Up | Down | PgDn | PgUp | End | F | K | z | v | V | V n v z | ? l o g Down Enter | \
     L # Enter | L u | B Down c Enter | m Enter | Y | ! Down b | S Enter | X n Down Enter | I Down # Enter | \
     I Ctrl-O Enter | c Enter | p Enter | b n | Down Enter | 0 | Esc | Esc Esc | : c r Tab Enter | : Up Enter | \
-    :elect_s#;settle | :tick_#0 | :crash_leader;tick_30 | :be_s#;tick_30 | :why | :crash | :isolate | :add_s6;tick_5 | \
+    :elect_s#;settle | :tick_#0 | :elect_s#;settle;tick_9;crash_leader | :be_s#;tick_30 | :why | :crash | :isolate | :add_s6;tick_5 | \
     :break_majority;isolate_s1;elect_s1;elect_s2;settle | :logs_1_1_#/1_2/1 | :lesson_# | :chaos | :note_\"Look.\";tick";
 
 fn session_after(bytes: &str, is_slow: bool) -> String {
@@ -45,6 +46,21 @@ fn keys_that_arrive_together_act_on_the_new_leader() {
         assert!(session.contains(action), "{bytes}:\n{session}");
         assert_eq!(session, session_after(bytes, true), "{bytes}");
     }
+}
+
+#[test]
+fn a_leader_that_only_a_frame_during_a_command_sees_does_not_stay_selected() {
+    let mut window = TestWindow::of(5);
+    window.keys(":").send(&Input::Paste("elect s3; settle; tick 500; crash s3".to_owned()));
+    window.press_and_step("Enter", 1);
+    for _ in 0..10 {
+        window.app.work(20);
+    }
+    window.shown();
+    assert!(window.app.has_work());
+    assert_eq!(window.app.ui.selection.server(), NodeId(3));
+    window.finish_work();
+    assert!(whole_text(&window.keys("i").app.simulation).contains("isolate s1"));
 }
 
 #[test]
@@ -87,14 +103,25 @@ fn random_inputs_give_the_same_session_with_a_frame_after_each_and_with_none() {
         for (position, input) in inputs.iter().enumerate() {
             // Some keys are refused if they come too soon after a new page.
             let pause = *pick(&mut rng, &[0, 20_000, 1_000_000, 1_000_000]);
-            let requests = [&mut drawn, &mut undrawn].map(|window| {
+            let slice = *pick(&mut rng, &[7, 40, SLICE]);
+            let requests = [(&mut drawn, true), (&mut undrawn, false)].map(|(window, draws)| {
                 window.app.now += pause;
                 let request = window.app.update(input);
-                window.app.work(SLICE);
-                window.finish_work();
+                // A long command is interrupted by frames.
+                for _ in 0..FRAMES_PER_INPUT {
+                    window.app.work(slice);
+                    if draws {
+                        window.frame();
+                    }
+                }
+                if window.app.has_work() {
+                    window.finish_work();
+                    if draws {
+                        window.frame();
+                    }
+                }
                 request
             });
-            drawn.frame();
             let context = format!("seed {seed}, input {position} of {inputs:?}");
             assert_eq!(requests[0], requests[1], "{context}");
             assert_eq!(position_of(&drawn.app), position_of(&undrawn.app), "{context}");

@@ -138,11 +138,9 @@ pub(crate) fn follow_leader(app: &mut App) {
         if is_following || played.pauses_run() {
             app.ui.selection.move_to(played.role_play().server);
         }
-    } else if is_following
-        && !is_writing_to_selected(app)
-        && let Some(leader) = app.simulation.view().leader()
-    {
-        app.ui.selection.move_to(leader);
+    } else if is_following && !is_writing_to_selected(app) {
+        let is_working = app.has_work() && app.has_requested_work();
+        app.ui.selection.follow(app.simulation.view().leader(), is_working);
     }
 }
 
