@@ -12,6 +12,7 @@ use granary::session::saved::saving::saved_text;
 use granary::session::saved::saving::whole_text;
 use granary::session::{At, Simulation};
 use granary::tui::features::prompt::state::Prompt;
+use granary::tui::features::reload;
 use granary::tui::features::saving::{self, ExportError};
 use granary::tui::frontends::window::Window;
 use granary::tui::state::{LoopRequest, PromptKind};
@@ -371,5 +372,14 @@ fn quitting_waits_for_a_long_save() {
     live.device.now.set(60_000_000);
     assert!(live.turn(&[Input::Key(Key::char('q'))]));
     assert!(!live.app.has_work());
-    assert_eq!(live.app.outbox.take_request(), LoopRequest::Nothing);
+    assert_eq!(live.device.written.len(), 1);
+}
+
+#[test]
+fn a_changed_file_is_not_reloaded_during_a_long_save() {
+    let mut window = about_to_save_a_long_play();
+    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
+    assert!(!reload::can_handle_file_change(&window.app));
+    window.finish_work();
+    assert!(reload::can_handle_file_change(&window.app));
 }

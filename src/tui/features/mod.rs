@@ -50,7 +50,7 @@ pub(crate) mod milestones;
 pub mod navigation;
 pub mod presenter;
 pub mod prompt;
-pub(crate) mod reload;
+pub mod reload;
 pub mod role_play;
 pub(crate) mod rules;
 pub mod saving;

@@ -2,8 +2,8 @@
 //! sleep; the loop itself is in `terminal::run`, or in the web page.
 //!
 //! A key's effect is drawn as soon as all pending keys are handled; frames that only the run causes are rate-limited.
-//! Ticks follow elapsed time, not the frame count. Long work is split into time slices, so a key never waits for more
-//! than one slice. A paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings
+//! Ticks follow elapsed time, not the frame count. Long work is split into time slices, so a key waits for at most one
+//! slice, except during a long save. A paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings
 //! from [`crate::tui::view_model::keymap`].
 
 use super::pasted_keys::PastedKeys;
@@ -237,12 +237,10 @@ impl<D: Device> Window<D> {
         if !self.app.ui.what_if.is_editing() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
-        // A key other than Esc could change the run that is being saved, or quit before the file is written.
-        while self.app.ui.saving.is_preparing()
-            && !matches!(input, Input::Resize)
-            && *input != Input::Key(Key::plain(KeyCode::Esc))
-        {
-            self.work();
+        // These inputs could change the run that is being saved, or quit before the file is written.
+        let acts = matches!(input, Input::Key(_) | Input::Paste(_) | Input::Click { .. });
+        if acts && *input != Input::Key(Key::plain(KeyCode::Esc)) {
+            self.finish_saving();
         }
         if *input == Input::Resize {
             self.app.resize(size_of_screen(&self.device));
@@ -268,6 +266,13 @@ impl<D: Device> Window<D> {
         self.handle_request(&request);
         self.work();
         request
+    }
+
+    /// Runs the rest of a long save, and writes its file.
+    pub(super) fn finish_saving(&mut self) {
+        while self.app.ui.saving.is_preparing() {
+            self.work();
+        }
     }
 
     /// Passes an input to the app. Ends the current message animation, and starts a new one if the input advances the

@@ -19,6 +19,8 @@ pub struct FakeScreen {
     pub now: Cell<u64>,
     /// Every frame, with the time at which it was drawn.
     pub frames: Vec<(u64, Buffer)>,
+    /// The names of the files that were written.
+    pub written: Vec<String>,
     pub saved_progress: granary::session::CourseProgress,
 }
 
@@ -101,7 +103,8 @@ impl Device for FakeScreen {
     fn copy(&mut self, _: &str) -> Result<(), String> {
         Ok(())
     }
-    fn write(&mut self, _: &str, _: &str, _: bool) -> Result<(), ExportError> {
+    fn write(&mut self, name: &str, _: &str, _: bool) -> Result<(), ExportError> {
+        self.written.push(name.to_owned());
         Ok(())
     }
     fn note(&mut self, lesson: &str, progress: LessonProgress) {

@@ -20,11 +20,14 @@ pub(crate) fn request(app: &mut App) -> Result<(), String> {
 }
 
 /// Whether a file change can be handled now. An open prompt would hide the message, and a play that is still
-/// running has no position to restore yet.
-pub(crate) fn can_handle_file_change(app: &App) -> bool {
+/// running has no position to restore yet. A long save needs the old version until it ends.
+pub fn can_handle_file_change(app: &App) -> bool {
     let is_replaying =
         app.has_work() && (app.simulation.is_opening() || app.simulation.narrator().is_playing());
-    !app.ui.prompt.is_open() && !app.ui.what_if.is_editing() && !is_replaying
+    !app.ui.prompt.is_open()
+        && !app.ui.what_if.is_editing()
+        && !is_replaying
+        && !app.ui.saving.is_preparing()
 }
 
 pub(crate) fn on_file_missing(app: &mut App) {

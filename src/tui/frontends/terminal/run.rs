@@ -87,6 +87,7 @@ pub(crate) fn run(
         Err(_) => ExitReason::Ended(Termination::Panic),
     };
     if reason != ExitReason::Ended(Termination::Panic) {
+        window.finish_saving();
         window.device.files.run_files.write_now(&mut window.app.simulation);
         window.save_lesson_progress();
         window.device.course.add_results(window.app.outbox.take_results());
