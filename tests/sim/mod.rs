@@ -1,7 +1,8 @@
 //! The simulator: clusters, plays, history, explanations, and the checks against a second Raft.
 
 pub mod cluster;
-pub mod exhaustive;
+pub mod exam;
+mod exhaustive;
 pub mod explain;
 pub mod history;
 pub mod language;

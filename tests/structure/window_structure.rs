@@ -132,6 +132,31 @@ fn no_feature_takes_outcomes_from_the_simulation() {
     }
 }
 
+/// These methods are public because the front ends call them. From a handler, they would re-enter the event loop.
+#[test]
+fn no_feature_drives_the_window() {
+    let methods = [
+        "update",
+        "work",
+        "pass_ticks",
+        "follow_servers",
+        "report",
+        "resize",
+        "lay_out_frame",
+        "prepare_frame",
+    ];
+    let app_code: String = sources_below("src/tui/app").into_iter().map(|(_, text)| text).collect();
+    for method in methods {
+        assert!(app_code.contains(&format!(" fn {method}(")), "`App::{method}` no longer exists");
+        for (path, text) in sources_below("src/tui/features") {
+            let code: String = without_comments(&text).split_whitespace().collect();
+            let is_called = code.contains(&format!("app.{method}("))
+                || names_after("App::", &code).contains(&method.to_owned());
+            assert!(!is_called, "{path} calls `{method}`");
+        }
+    }
+}
+
 #[test]
 fn the_table_of_bindings_only_names_the_rows_of_features() {
     let code = without_comments(include_str!("../../src/tui/app/bindings.rs"));

@@ -5,7 +5,7 @@
 
 mod catalogue;
 mod lines;
-mod logs;
+
 mod weight;
 mod why;
 
