@@ -24,12 +24,12 @@
 //!
 //! # Inside
 //!
-//! The code has levels, and each uses only those above it in this table.
+//! The code has levels, and each uses only those listed before it.
 //!
 //! | where | job |
 //! |---|---|
 //! | `course/` | built-in plays, practice problems, progress and grading |
-//! | `parts/` | the state, with private fields: history and feed, pending work, story, student, chaos, session file |
+//! | `parts/` | the state: history and feed, pending work, story, student, chaos, session file |
 //! | `queries/` | views that borrow the parts, and can change nothing |
 //! | `simulation/` | the whole, and its commands: queuing, working, time travel, turning pages, opening |
 //! | the rest | clients, which use `Simulation` through its methods: saved runs, hand-ins, slides |

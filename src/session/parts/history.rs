@@ -1,6 +1,6 @@
 //! Keeps a [`History`] and its [`Feed`] in step. This is the only code that moves the one or writes the other.
 //!
-//! It dereferences to the history for reading, but not for writing, so a move that forgets the feed does not compile.
+//! It dereferences to the history for reading, but not for writing, so other code can move it only through the methods here.
 
 use super::chaos::ChaosActions;
 use super::feed::{Feed, LostMessage};

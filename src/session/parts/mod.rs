@@ -1,4 +1,4 @@
-//! The state of a session, in parts. Each keeps its fields private, and none knows the whole.
+//! The state of a session, in parts. None of them knows the whole.
 
 pub(super) mod alarms;
 pub(crate) mod chaos;

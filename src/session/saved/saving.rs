@@ -14,7 +14,7 @@ use crate::session::parts::journal::session_line::{
     END_OF_TICK, FIRST_STATEMENT, savable, saved_statement,
 };
 use crate::session::reloading::has_user_work;
-use crate::session::simulation::{BranchEnd, Simulation};
+use crate::session::simulation::{RunAhead, Simulation};
 use crate::sim::cluster::{EventBuffer, NodeView, Setup};
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::field::Field;
@@ -212,16 +212,16 @@ impl Omission {
 }
 
 /// Begins the work for [`branch_text`].
-pub(crate) fn begin_branch_text(simulation: &Simulation) -> Result<BranchEnd, TravelError> {
+pub(crate) fn begin_branch_text(simulation: &Simulation) -> Result<RunAhead, TravelError> {
     let mut marked = simulation.clone();
     marked.mark(CURRENT_MOMENT);
-    BranchEnd::begin(&marked)
+    RunAhead::begin(&marked)
 }
 
 /// Like [`saved_text`], but includes what lies ahead, up to `end`.
 pub(crate) fn branch_text(
     simulation: &Simulation,
-    end: BranchEnd,
+    end: RunAhead,
     title: &str,
 ) -> Result<(String, SavedExtent), SaveError> {
     let moment = simulation.history().here();

@@ -16,7 +16,7 @@ mod travel;
 mod why;
 mod work;
 
-pub(crate) use opening::branch_end::BranchEnd;
+pub(crate) use opening::run_ahead::RunAhead;
 pub use pages::{Direction, NextText, PageKind, Turned};
 pub use travel::MemoryFull;
 pub use work::StatementOutcome;

@@ -1,4 +1,4 @@
-//! The documented questions about a run. The explainer answers them.
+//! The public methods that ask why. The explainer answers them.
 
 use super::Simulation;
 use crate::raft::node::event::words::Wording;

@@ -1,7 +1,7 @@
 //! Says how much an event matters: its [`Class`], and whether each kind of list shows it.
 //!
 //! The order of the classes decides which sentence is bold, and which part of a step is explained. Nothing here looks at
-//! earlier events: `session::milestones` does that.
+//! earlier events: the session's `key_events` does that.
 
 use super::wording::Circumstances;
 use super::wording::removed::Deletion;
@@ -12,8 +12,8 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Loss, Outcome};
 
 /// How much an event matters to someone who is learning Raft, the least first.
 ///
-/// A change that cannot be undone comes before a change of leader, and that before the work of a leader. Among the
-/// latter, a failed consistency check is rarer than a commit, and harder to understand.
+/// A change that cannot be undone outranks a change of leader, which outranks a leader's work. In that work,
+/// a failed consistency check is rarer than a commit, and harder to understand.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Class {
     /// Traffic that even an idle cluster has, or that follows from every write.
@@ -36,7 +36,7 @@ pub enum Class {
     Concession,
     /// A server refuses or ignores a message or a request, other than by a [`Self::Rejection`].
     Refusal,
-    /// A leader commits, or may not although a majority has the entry.
+    /// A leader commits, or must not commit an entry that a majority has.
     Commit,
     /// A follower rejects an append.
     Rejection,
@@ -153,7 +153,7 @@ impl Class {
         self >= Self::Progress
     }
 
-    /// Whether an event of this class makes an `earlier` one old news, although that matters more. Several rounds of
+    /// Whether an event of this class replaces an `earlier` event of a higher class. Several rounds of
     /// messages can pass in one tick, and a reader then wants to know how they ended.
     pub(crate) fn supersedes(self, earlier: Self) -> bool {
         match earlier {

@@ -2,7 +2,7 @@
 
 use super::recording::{cast, frames_so_far, picture};
 use super::slides;
-use crate::session::simulation::BranchEnd;
+use crate::session::simulation::RunAhead;
 use crate::tui::cluster_panes::logs::slide::slide;
 use crate::tui::parsers::file_name::{
     LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, RECORDING_EXTENSION,
@@ -47,7 +47,7 @@ impl App {
     }
 
     /// Renders the open play or the branch up to `end` as slides. The error is a sentence for the user.
-    pub(crate) fn render_slides(&self, end: BranchEnd) -> Result<String, String> {
+    pub(crate) fn render_slides(&self, end: RunAhead) -> Result<String, String> {
         let ends_here = false;
         let mut app = self.copy_for_export();
         if let Some(at_end) = end.into_copy() {

@@ -39,7 +39,7 @@ impl App {
         self.outbox.take_request()
     }
 
-    /// Does what has to come between a handler and the work that it has queued.
+    /// Tidies up after a handler, before its queued work runs.
     pub(super) fn finish_input(&mut self) {
         self.raise_postponed_alarm();
         editor::open_if_typed(self);

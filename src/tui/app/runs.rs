@@ -35,6 +35,7 @@ impl App {
             Ok(simulation) => self.switch_to(simulation),
             Err(error) => {
                 let prompt = self.ui.prompt.open(PromptKind::Command, &format!("open {name}"));
+                // The user has not typed this line, so it gets no completions yet.
                 prompt.offer(Vec::new());
                 prompt.fail(error);
             }

@@ -10,7 +10,7 @@
 //! A `state.rs` belongs to the layer of [`state`](crate::tui::state), so it may not name `App`, `Ui` or `View`. Its fields
 //! are at most `pub(super)`, and other code uses its methods. State that ends with an overlay is held by its variant of
 //! `Overlay`, and any other by a field of `Ui`. If state has to follow the run, update it in `App::settle`, which runs
-//! before every frame and every key.
+//! before every frame, and before a key if no frame has followed the last one.
 //!
 //! # Adding a pane
 //!

@@ -2,7 +2,7 @@
 //!
 //! 1. The events of one server's step share a row: [`FeedRow::can_absorb`].
 //! 2. Servers that did the same share a row: [`FeedRow::is_same_step`], [`is_same_rejection`] and [`is_same_loss`].
-//! 3. For that, no step may pass an event that concerns it: [`concerned_server`] and [`must_follow`].
+//! 3. Merging never moves a step past an event that concerns its server: [`concerned_server`] and [`must_follow`].
 
 use super::rows::{FeedEvents, FeedRow, is_rejection, leaves_client};
 use crate::raft::ids::NodeId;

@@ -39,7 +39,7 @@ impl Display {
         !matches!(self.screen, Screen::Panes | Screen::ZoomedPane)
     }
 
-    /// Turns the presenter view on or off. If it already is, the zoom stays.
+    /// Turns the presenter view on or off. If that changes nothing, the zoom stays.
     pub fn set_presenting(&mut self, presents: bool) {
         if presents != self.presents() {
             self.screen = if presents { Screen::Presenter } else { Screen::Panes };

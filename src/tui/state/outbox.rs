@@ -1,4 +1,4 @@
-//! What only the event loop can do, until it has taken it: requests, and results to save.
+//! Requests, and results to save, that wait for the event loop.
 
 use crate::session::LessonProgress;
 use crate::session::course::results::ProblemResult;

@@ -1,4 +1,4 @@
-//! The state in which one run is shown, and the questions that several of its parts answer together.
+//! The state in which one run is shown, and queries that read several of its fields.
 //!
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`] and [`crate::tui::features`].
 

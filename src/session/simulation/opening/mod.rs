@@ -2,10 +2,10 @@
 //!
 //! The statements up to there run in slices, so that a window can show progress and cancel.
 
-pub(super) mod branch_end;
 mod old_session;
 pub mod reloading;
 mod restore;
+pub(super) mod run_ahead;
 
 use super::{MemoryFull, Simulation, StatementOutcome};
 use crate::raft::ids::Tick;

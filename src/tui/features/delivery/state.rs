@@ -1,4 +1,4 @@
-//! The open question whose message to deliver.
+//! The state of the key `<`, while it waits for the sender.
 
 use crate::raft::ids::NodeId;
 

@@ -304,7 +304,7 @@ pub(crate) fn report_goal_reached(app: &mut App) {
     record_progress(app);
 }
 
-/// Ends what lasts only until the next key, which is of this kind.
+/// Clears the state that lasts for one key. `kind` is that of the new key.
 pub(crate) fn note_key(app: &mut App, kind: KeyKind) {
     let lesson = &mut app.ui.lesson;
     lesson.has_answered = false;

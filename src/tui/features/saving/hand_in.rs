@@ -1,7 +1,7 @@
 //! Saves a hand-in, which is a student's solution to a task: chooses the file name, and reports the result.
 //!
 //! The prompt accepts the student's name or a file name. If the file named after the student holds other work, the next
-//! free name is used. [`crate::session::course::grading`] produces the contents.
+//! free name is used. [`crate::session::saved::hand_in`] produces the contents.
 
 use super::state::{PendingHandIn, PendingSave};
 use crate::session::course::grading::Judgement;

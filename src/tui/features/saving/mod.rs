@@ -13,7 +13,7 @@ use crate::session::Simulation;
 use crate::session::saved::saving::{
     Omission, SavedExtent, begin_branch_text, branch_text, open_at_end, open_at_line,
 };
-use crate::session::simulation::BranchEnd;
+use crate::session::simulation::RunAhead;
 use crate::sim::history::TravelError;
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
@@ -52,12 +52,12 @@ pub(crate) fn save_as(app: &mut App, input: &str) -> Result<(), String> {
             "there is no run to save, only a slide: type {stem}{LOGS_PICTURE_EXTENSION}"
         ));
     }
-    let end = begin_branch_end(&app.simulation, &name).map_err(|error| error.to_string())?;
+    let end = begin_run_ahead(&app.simulation, &name).map_err(|error| error.to_string())?;
     prepare(app, PreparingSave { name, overwrite, end }, STEPS_AT_ONCE)
 }
 
 /// Begins to go through as much of what lies ahead as a file of this name includes.
-fn begin_branch_end(simulation: &Simulation, name: &str) -> Result<BranchEnd, TravelError> {
+fn begin_run_ahead(simulation: &Simulation, name: &str) -> Result<RunAhead, TravelError> {
     if !name.ends_with(SLIDES_EXTENSION) {
         return begin_branch_text(simulation);
     }
@@ -65,9 +65,9 @@ fn begin_branch_end(simulation: &Simulation, name: &str) -> Result<BranchEnd, Tr
     let is_in_story = narrator.has_own_pages() && !narrator.has_diverged();
     // The slides of a story have all its pages anyway.
     if is_in_story || simulation.attempt().is_some() {
-        return Ok(BranchEnd::default());
+        return Ok(RunAhead::default());
     }
-    BranchEnd::begin(simulation)
+    RunAhead::begin(simulation)
 }
 
 /// Runs about `steps` steps of what lies ahead. At its end, asks the event loop to write the file.

@@ -2,7 +2,7 @@
 
 use crate::session::saved::hand_in::Standing;
 use crate::session::saved::saving::SavedExtent;
-use crate::session::simulation::BranchEnd;
+use crate::session::simulation::RunAhead;
 use crate::sim::history::Moment;
 
 #[derive(Clone, Debug, Default)]
@@ -18,7 +18,7 @@ pub(crate) struct SavingState {
 pub(super) struct PreparingSave {
     pub(super) name: String,
     pub(super) overwrite: bool,
-    pub(super) end: BranchEnd,
+    pub(super) end: RunAhead,
 }
 
 #[derive(Clone, Debug)]

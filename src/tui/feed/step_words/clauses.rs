@@ -156,7 +156,7 @@ fn importance(run: &dyn Circumstances, event: &ClusterEvent) -> Importance {
             | Event::VoteCounted { .. }
             | Event::PrevoteCounted { .. },
         ) => Importance::Preliminary,
-        // The sentence all but gives the reason for these, so whatever the server does next needs it more.
+        // The sentence already implies the reason for these, so explain the server's next event instead.
         Fact::Node(Event::SteppedDown { .. } | Event::CommitHeld { .. }) => {
             Importance::Of(Class::Other)
         }

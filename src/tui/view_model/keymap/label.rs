@@ -9,7 +9,7 @@ pub enum Label {
     Always(&'static str),
     /// The first label, or the second one while the condition holds.
     Unless(&'static str, fn(&View<'_>) -> bool, &'static str),
-    /// The usual label, and a function that words it for the footer. That gets the server to name, if any.
+    /// The usual label, and a function that words it for the footer. The function takes the server that the key acts on.
     Worded(&'static str, fn(&View<'_>, Option<NodeId>) -> String),
 }
 

@@ -10,7 +10,7 @@ const UNPLAYED_STEPS_MAX: usize = 200_000;
 
 /// A copy on its way to the end of the current branch.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct BranchEnd {
+pub(crate) struct RunAhead {
     /// The furthest copy that can be saved; `None` if nothing lies ahead.
     reached: Option<Simulation>,
     /// A copy that is running the rest of the user's own play.
@@ -18,7 +18,7 @@ pub(crate) struct BranchEnd {
     steps_done: usize,
 }
 
-impl BranchEnd {
+impl RunAhead {
     pub(crate) fn begin(simulation: &Simulation) -> Result<Self, TravelError> {
         let end = simulation.outlook().end_of_path();
         if end.steps == simulation.history.here().steps && !simulation.outlook().has_own_play() {
@@ -33,8 +33,8 @@ impl BranchEnd {
         Ok(Self { reached: Some(reached), running, steps_done: 0 })
     }
 
-    /// Runs about `steps` steps, and returns whether the copy has gone as far as it will. It stays before the rest of a
-    /// play that fails, goes back or takes too long.
+    /// Runs about `steps` steps, and returns whether the copy has gone as far as it will. If the rest of the play
+    /// fails, goes back or is too long, the copy leaves it out.
     pub(crate) fn advance(&mut self, steps: usize) -> bool {
         let (Some(mut running), Some(reached)) = (self.running.take(), &mut self.reached) else {
             return true;
