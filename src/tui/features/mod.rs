@@ -15,19 +15,22 @@
 //! # Adding a pane
 //!
 //! An *overlay*, such as the help or a list, opens on top of other panes. To add one, use [`rules`] as a model, and
-//! [`branches`] for one with state:
+//! `lesson_list/state.rs` for its state:
 //!
-//! 1. Make its folder, and declare it here. Add its name to the list in `inside.md`, above the features that it imports.
+//! 1. Make its folder, and declare it here, as `pub` if `Overlay` holds its state. Add its name to the list in `inside.md`:
+//!    in row 0, or above the features that it imports.
 //! 2. Add a last variant to `Pane` in `state/pane.rs`, and one to `Overlay` in `state/overlay.rs`.
-//! 3. In `draw.rs`, write its `PaneRow`, and list that last in `screen/panes.rs`. A list with keys of its own has
-//!    `&[Mode::Of(pane), Mode::List, Mode::Everywhere]`. A `Sheet` gets a cursor only if you set its `description`.
-//!    `View::seen_nodes` gives the servers that a role play does not hide. If its rows are long, map it to `LongList` in
-//!    `screen/arrangement.rs`.
+//! 3. In `draw.rs`, write its [`PaneRow`](crate::tui::view_model::PaneRow), and list that last in `screen/panes.rs`. A list
+//!    with keys of its own has `&[Mode::Of(pane), Mode::List, Mode::Everywhere]`. The simplest contents are a
+//!    [`Sheet`](crate::tui::view_model::sheet::Sheet), built with `titled` and `fact`. It gets a cursor only if you set its
+//!    `description`. `View::seen_nodes` gives the servers that a role play does not hide. If its rows are long, map it to
+//!    `LongList` in `screen/arrangement.rs`.
 //! 4. In `mod.rs`, write its handlers, with `app.ui.open_overlay` and `app.ui.overlay_mut`. It needs an entry in `LAYERS`
 //!    only if it takes text, or treats Esc or clicks in its own way, as the help does.
-//! 5. In `keys.rs`, write the row of a key that opens it, and name that row in `app/bindings.rs`. Give its own keys
-//!    `.within(&[Mode::Of(pane)])`. The keys `#`, `$` and `%` are free.
-//! 6. Add the opening key to `VIEWS` in `tests/support/window/scenarios.rs`, and run `GOLDEN=write cargo test`.
+//! 5. In `keys.rs`, write a row for the key that opens it, and rows `.within(&[Mode::Of(pane)])` for its own keys. Name every
+//!    row in `app/bindings.rs`. A key is free if the window answers that it "does nothing here".
+//! 6. In `tests/support/window/scenarios.rs`, add the opening key to `VIEWS` and, if it has keys of its own, to `OVERLAYS`.
+//!    Test it with a `TestWindow`, as `tests/tui/rulebook.rs` does, and run `GOLDEN=write cargo test`.
 //!
 //! A *fixed* pane has an area of its own in `state/layout`. It skips step 1, and lives in `cluster_panes`. If `Tab`
 //! reaches it, put its variant before `Now`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just

@@ -3,6 +3,7 @@
 use crate::malformed::fuzz::corpus;
 use crate::support::choices::{Choices, random};
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::OVERLAYS;
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::Pane;
 use granary::tui::toolkit::input::decode::Decoder;
@@ -15,18 +16,8 @@ const EXECUTIONS: usize = 30_000;
 fn window_for_each_overlay() -> Vec<TestWindow> {
     let mut windows = vec![TestWindow::shipped("figure-8"), TestWindow::of(3)];
     windows[1].line("break majority; isolate s1; elect s1; elect s2; settle");
-    for keys in [
-        "",
-        "Enter",
-        "L",
-        "S",
-        "!",
-        "B",
-        "?",
-        "A",
-        ": be s1 Enter : tick 50 Enter",
-        ": logs 1/1 Enter",
-    ] {
+    let others = ["", "Enter", ": be s1 Enter : tick 50 Enter", ": logs 1/1 Enter"];
+    for keys in OVERLAYS.iter().map(|(_, key)| *key).chain(others) {
         let mut window = TestWindow::of(3);
         window.keys(keys);
         windows.push(window);

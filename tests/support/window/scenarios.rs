@@ -78,6 +78,16 @@ pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 /// Keys that each show another pane or arrangement of the window.
 pub const VIEWS: &[&str] = &["", "v", "v v", "K", "I Ctrl-O Enter", "z", "V", "V z"];
 
+/// The overlays that have keys of their own, each with the one key that opens it.
+pub const OVERLAYS: &[(Pane, &str)] = &[
+    (Pane::Lessons, "L"),
+    (Pane::Invariants, "S"),
+    (Pane::Rules, "!"),
+    (Pane::Branches, "B"),
+    (Pane::Help, "?"),
+    (Pane::Actions, "A"),
+];
+
 /// Three servers, led by s1, whose stores have `x=5`.
 pub fn with_stored_key() -> TestWindow {
     let mut window = TestWindow::of(3);

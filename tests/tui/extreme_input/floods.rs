@@ -2,7 +2,7 @@
 //! still draw a frame and respond to the next key.
 
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::{LESSON, all_modes};
+use crate::support::window::scenarios::{LESSON, OVERLAYS, all_modes};
 use granary::ids::Tick;
 use granary::tui::app::bindings::BINDINGS;
 use granary::tui::features::prompt::state::LINE_MAX;
@@ -142,17 +142,13 @@ fn in_mode(mode: Mode) -> TestWindow {
         Mode::Away => "b",
         Mode::Message => "t Tab Tab Enter",
         Mode::List => "t w",
-        Mode::Of(Pane::Branches) => "B",
-        Mode::Of(Pane::Invariants) => ": safety Enter",
-        Mode::Of(Pane::Rules) => ": rules Enter",
         Mode::Of(Pane::Alarm) => ": partition s1 s2 | s3 s4; elect s1; flush Enter",
         Mode::Answered => ": be s3 Enter",
         Mode::Of(Pane::Be) => ": be s3 Enter : elect s1 Enter s",
-        Mode::Of(Pane::Help) => "?",
-        Mode::Of(Pane::Lessons) => "L",
-        Mode::Of(Pane::Actions) => "A",
         Mode::Of(Pane::Answers) => "I11/1/1 Enter",
-        Mode::Of(pane) => panic!("{pane:?} has no keys of its own"),
+        Mode::Of(pane) => {
+            OVERLAYS.iter().find(|(it, _)| *it == pane).expect("the pane is in `OVERLAYS`").1
+        }
         Mode::Prompt => ":",
         Mode::Search => "t Tab Tab / vote Enter",
         Mode::Editor => "I",

@@ -2,7 +2,7 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::{LESSON, all_modes, elected};
+use crate::support::window::scenarios::{LESSON, OVERLAYS, all_modes, elected};
 use granary::tui::app::bindings::BINDINGS;
 use granary::tui::state::{LoopRequest, Mode};
 use granary::tui::toolkit::input::{Input, Key, KeyCode, name};
@@ -31,7 +31,7 @@ fn sample_windows() -> Vec<(&'static str, TestWindow)> {
     away.app.simulation.join_servers("/granary");
     away.app.follow_servers();
     away.keys("b");
-    vec![
+    let mut windows = vec![
         ("fresh", TestWindow::of(5)),
         ("away from real servers", away),
         ("alone", TestWindow::of(1)),
@@ -43,16 +43,10 @@ fn sample_windows() -> Vec<(&'static str, TestWindow)> {
         ("empty network", with(TestWindow::of(3), "Tab")),
         ("store", with(kv.sized(200, 60), "BackTab")),
         ("why", with(elected(), "BackTab")),
-        ("help", with(elected(), "?")),
         ("help of nothing", with(elected(), "? / qqqq Enter")),
         ("node details", with(elected(), "Enter")),
         ("message details", with(begun(), "Tab j Enter")),
         ("note", noted()),
-        ("invariants", with(elected(), "S")),
-        ("rules", with(elected(), "!")),
-        ("branches", with(elected(), "B")),
-        ("lessons", with(elected(), "L")),
-        ("actions", with(elected(), "A")),
         ("alarm", broken),
         ("answers", with(elected(), "I Ctrl-U 11/1/1 Enter")),
         ("hidden answers", with(elected(), "I Ctrl-U 11/1/1 Tab Enter")),
@@ -69,7 +63,9 @@ fn sample_windows() -> Vec<(&'static str, TestWindow)> {
         ("match", with(elected(), "Tab Tab / vote Enter")),
         ("editor", with(elected(), "I")),
         ("search in the help", with(elected(), "? /")),
-    ]
+    ];
+    windows.extend(OVERLAYS.iter().map(|(_, key)| (*key, with(elected(), key))));
+    windows
 }
 
 /// Every key that is bound anywhere, and a few that are not.

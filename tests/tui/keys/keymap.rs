@@ -2,11 +2,10 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::all_modes;
+use crate::support::window::scenarios::{OVERLAYS, all_modes};
 use granary::cluster::Setup;
 use granary::play::parse_play;
-use granary::session::OpenPlay;
-use granary::session::{ShippedPlay, Simulation, shipped_play};
+use granary::session::{OpenPlay, ShippedPlay, Simulation, shipped_play};
 use granary::tui::app::bindings::BINDINGS;
 use granary::tui::features::help::key_list::{HelpLine, help};
 use granary::tui::features::help::legend::SIGNS;
@@ -56,7 +55,6 @@ fn sample_apps() -> Vec<App> {
         ("", ""),
         ("", "t\t"),
         ("figure-8", "^"),
-        ("", "?"),
         ("figure-8", "\t"),
         ("figure-8", ""),
         ("lessons/figure-8", ">>>>>"),
@@ -64,11 +62,6 @@ fn sample_apps() -> Vec<App> {
         (BROKEN, "p12|34\n1t:flush\n"),
         ("", "s\n"),
         ("", "t\t\n"),
-        ("", "B"),
-        ("", "S"),
-        ("", "!"),
-        ("", "L"),
-        ("", "A"),
         ("", ":"),
         ("", "I"),
         ("", "t\t\t/vote\n"),
@@ -77,6 +70,7 @@ fn sample_apps() -> Vec<App> {
         ("", ":be s3\n"),
     ];
     let mut moments: Vec<App> = all.into_iter().map(|(what, keys)| after(what, keys)).collect();
+    moments.extend(OVERLAYS.iter().map(|(_, key)| after("", key)));
     let mut away = after("", "ss");
     away.simulation.join_servers("/granary");
     away.follow_servers();
@@ -84,7 +78,7 @@ fn sample_apps() -> Vec<App> {
     moments.push(away);
     let seen: BTreeSet<Mode> =
         moments.iter().flat_map(|app| app.view().key_modes().to_vec()).collect();
-    assert_eq!(seen.len(), all_modes().len(), "{seen:?}");
+    assert_eq!(seen, all_modes(), "is an overlay missing from `OVERLAYS`?");
     moments
 }
 

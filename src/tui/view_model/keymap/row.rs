@@ -1,6 +1,7 @@
 //! Builds the rows of the keymap. A file of rows imports the [`prelude`].
 //!
-//! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
+//! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options. A label
+//! has at most 10 characters.
 //!
 //! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds. [`Label::Worded`] takes a function.
 //! - `.id(..)` names the row, so that the footer, the action menu and other code can refer to it.
