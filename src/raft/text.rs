@@ -142,7 +142,6 @@ pub(crate) fn escaped_prefix(bytes: &[u8], chars_max: usize) -> (Cow<'_, str>, O
 }
 
 /// Joins items as in `a, b and c`, where `conjunction` is `and`.
-#[cfg_attr(not(feature = "sim"), expect(dead_code, reason = "only the simulator writes lists"))]
 pub(crate) fn join_with(conjunction: &str, items: impl IntoIterator<Item: Display>) -> String {
     let mut items: Vec<_> = items.into_iter().map(|item| item.to_string()).collect();
     let last = items.pop().unwrap_or_default();

@@ -80,10 +80,10 @@ impl<'a> StepWords<'a> {
                 why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
                 ..
             }) if self.row.others.is_empty()
-                && let Some(repairs) = self.context.repairs
+                && self.context.repairs.is_some()
                 && !has_changed_role(self.context.simulation, from, event) =>
             {
-                repairs.next_attempt(from, event.node?, prev).map(cited)
+                self.context.repairs?.next_attempt(from, event.node?, prev).map(cited)
             }
             _ if main.is_explained || has_obvious_reason(event) => None,
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
