@@ -160,6 +160,7 @@ fn importance(run: &dyn Circumstances, event: &ClusterEvent) -> Importance {
         Fact::Node(Event::SteppedDown { .. } | Event::CommitHeld { .. }) => {
             Importance::Of(Class::Other)
         }
-        _ => Importance::Of(Class::in_run(run, event)),
+        // Lesser events are equal here, so that the reason is that of the last one, such as a write to the disk.
+        _ => Importance::Of(Class::in_run(run, event).max(Class::Other)),
     }
 }
