@@ -41,10 +41,15 @@ impl App {
 
     /// Like [`Self::make_up_for_frame`], with as much of the frame as this input needs.
     pub(crate) fn make_up_for_frame_before(&mut self, input: &Input) {
-        // Text that arrives as thousands of keys needs no layout for each.
-        let is_text = matches!(input, Input::Key(key) if key.types())
-            && (self.ui.prompt.is_open() || self.ui.what_if.is_editing());
-        self.make_up_for_frame(!is_text);
+        let needs_layout = match input {
+            // Text that arrives as thousands of keys needs no layout for each.
+            Input::Key(key) if key.types() => {
+                !self.ui.prompt.is_open() && !self.ui.what_if.is_editing()
+            }
+            Input::Key(_) | Input::Paste(_) | Input::Click { .. } | Input::Wheel { .. } => true,
+            Input::Background { .. } | Input::Resize | Input::Resumed => false,
+        };
+        self.make_up_for_frame(needs_layout);
     }
 
     /// Prepares the frame after the user's last change, if that frame was skipped.
