@@ -347,7 +347,7 @@ fn about_to_save_a_long_play() -> TestWindow {
 fn the_rest_of_a_long_play_runs_in_slices_before_it_is_saved() {
     let mut window = about_to_save_a_long_play();
     assert_eq!(window.send(&Input::Key(Key::plain(KeyCode::Enter))), LoopRequest::Nothing);
-    window.sees("saving the rest of the play; Esc stops").finish_work();
+    window.sees("saving the rest of the play").finish_work();
     let LoopRequest::Save { text, .. } = window.app.outbox.take_request() else {
         panic!("{}", window.shown())
     };
@@ -356,23 +356,17 @@ fn the_rest_of_a_long_play_runs_in_slices_before_it_is_saved() {
 }
 
 #[test]
-fn escape_stops_a_long_save() {
-    let mut window = about_to_save_a_long_play();
-    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
-    assert_eq!(window.press(Key::plain(KeyCode::Esc)), LoopRequest::Nothing);
-    window.sees("stopped: nothing was saved");
-}
-
-#[test]
-fn quitting_waits_for_a_long_save() {
-    let mut window = about_to_save_a_long_play();
-    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
-    let mut live = Window::new(window.app, FakeScreen::default());
-    // By now, a key no longer waits for ordinary work.
-    live.device.now.set(60_000_000);
-    assert!(live.turn(&[Input::Key(Key::char('q'))]));
-    assert!(!live.app.has_work());
-    assert_eq!(live.device.written.len(), 1);
+fn a_key_waits_for_a_long_save() {
+    for (key, quits) in [(Key::char('q'), true), (Key::plain(KeyCode::Esc), false)] {
+        let mut window = about_to_save_a_long_play();
+        window.send(&Input::Key(Key::plain(KeyCode::Enter)));
+        let mut live = Window::new(window.app, FakeScreen::default());
+        // By now, a key no longer waits for ordinary work.
+        live.device.now.set(60_000_000);
+        assert_eq!(live.turn(&[Input::Key(key)]), quits);
+        assert!(!live.app.has_work());
+        assert_eq!(live.device.written.len(), 1);
+    }
 }
 
 #[test]

@@ -28,13 +28,12 @@ const KEY_HINTS: Layer = Layer {
     ..LAYER_DEFAULTS
 };
 
-/// A search for a state, an analysis of logs, or a long save. Esc stops it once no opened overlay is left.
+/// A search for a state, or an analysis of logs. Esc stops it once no opened overlay is left.
 const COMPUTATION: Layer = Layer {
     is_open: |ui| ui.overlay_pane().is_none(),
     escape: |app| {
-        let is_computing = app.simulation.current_search().is_some()
-            || app.ui.what_if.is_analysing()
-            || app.ui.saving.is_preparing();
+        let is_computing =
+            app.simulation.current_search().is_some() || app.ui.what_if.is_analysing();
         if is_computing {
             app.cancel_work();
         }

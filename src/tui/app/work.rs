@@ -138,7 +138,7 @@ impl App {
 
     /// Cancels the work that the user requested. Returns whether there was any.
     pub(crate) fn cancel_work(&mut self) -> bool {
-        if saving::stop_preparing(self) || answers::stop_analysis(self) {
+        if answers::stop_analysis(self) {
             return true;
         }
         let search_progress =

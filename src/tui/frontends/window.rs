@@ -18,7 +18,7 @@ use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};
-use crate::tui::toolkit::input::{Input, Key, KeyCode};
+use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::pace::{
     ANSWER_TIME, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN, FrameLimiter,
 };
@@ -238,8 +238,7 @@ impl<D: Device> Window<D> {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
         // These inputs could change the run that is being saved, or quit before the file is written.
-        let acts = matches!(input, Input::Key(_) | Input::Paste(_) | Input::Click { .. });
-        if acts && *input != Input::Key(Key::plain(KeyCode::Esc)) {
+        if matches!(input, Input::Key(_) | Input::Paste(_) | Input::Click { .. }) {
             self.finish_saving();
         }
         if *input == Input::Resize {

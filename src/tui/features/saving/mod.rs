@@ -99,15 +99,6 @@ pub(crate) fn continue_preparing(app: &mut App, steps: usize) {
     }
 }
 
-/// Drops a save that is being prepared. Returns whether there was one.
-pub(crate) fn stop_preparing(app: &mut App) -> bool {
-    let had_work = app.ui.saving.preparing.take().is_some();
-    if had_work {
-        app.ui.status.say("stopped: nothing was saved");
-    }
-    had_work
-}
-
 /// Reports the result of a save. On failure, reopens the prompt.
 pub fn saved(app: &mut App, name: &str, result: Result<(), ExportError>) {
     match result {

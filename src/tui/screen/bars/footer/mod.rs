@@ -147,9 +147,7 @@ fn status(view: &View<'_>) -> Option<StatusLine> {
 fn progress(view: &View<'_>) -> Option<StatusLine> {
     let text = match view.simulation.opening_progress() {
         Some(progress) => format!("replaying: {progress}; Esc stops here"),
-        None if view.ui.saving.is_preparing() => {
-            "saving the rest of the play; Esc stops".to_owned()
-        }
+        None if view.ui.saving.is_preparing() => "saving the rest of the play".to_owned(),
         None => format!("searching: {}; Esc stops", view.simulation.current_search()?),
     };
     Some(StatusLine::new(text, None))
