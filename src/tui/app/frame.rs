@@ -32,6 +32,7 @@ impl App {
     /// Settles the features, computes the [`Frame`](crate::tui::state::Frame), and clamps the cursors to its layout.
     pub(crate) fn prepare_frame(&mut self, size: (u16, u16)) {
         self.frame.set_size(size);
+        self.unclamp_cursors();
         self.settle();
         self.recent_input.take_unsettled();
         completion::update_completions(self);
@@ -50,6 +51,9 @@ impl App {
         self.remove_outdated_status();
         let width = self.frame.layout().area.width;
         self.frame.make_room_for_status(status_line::extra_height(&self.view(), width));
+        if self.is_in_middle_of_command() {
+            self.frame.keep_unclamped_cursors(self.ui.cursors.clone());
+        }
         // If nothing is shown, leave the cursors alone.
         if self.frame.layout().class != SizeClass::TooSmall {
             self.clamp_cursors();
@@ -86,6 +90,14 @@ impl App {
         let view = self.view();
         let find_caret = view.open_layers().find_map(|layer| layer.caret)?;
         find_caret(&view, self.frame.layout())
+    }
+
+    /// Undoes the clamping by a frame in the middle of a command. A list may be short only for that moment, and it depends
+    /// on the machine's speed whether any frame sees it.
+    pub(super) fn unclamp_cursors(&mut self) {
+        if let Some(cursors) = self.frame.take_unclamped_cursors() {
+            self.ui.cursors = cursors;
+        }
     }
 
     fn clamp_cursors(&mut self) {

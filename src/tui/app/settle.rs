@@ -34,6 +34,8 @@ impl App {
     /// Brings the window into the state in which it handles this input.
     pub(super) fn prepare_for(&mut self, input: &Input) {
         self.make_up_for_frame_before(input);
+        // The input acts on the cursors that the frame shows.
+        self.frame.take_unclamped_cursors();
         // The clock may have ticked since the last frame.
         stepping::follow_run(self);
         selection::follow_message(self);

@@ -38,14 +38,19 @@ impl App {
     }
 
     /// Whether any of the pending work is there because the user asked for it, and not because the clock runs.
-    pub(crate) fn has_requested_work(&self) -> bool {
+    fn has_requested_work(&self) -> bool {
         self.simulation.has_requested_work()
             || self.simulation.is_opening()
             || self.ui.what_if.is_analysing()
     }
 
+    pub(crate) fn is_in_middle_of_command(&self) -> bool {
+        self.has_work() && self.has_requested_work()
+    }
+
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
     pub fn work(&mut self, steps: usize) {
+        self.unclamp_cursors();
         if self.ui.saving.is_preparing() {
             saving::continue_preparing(self, steps);
             self.mark_unsettled();

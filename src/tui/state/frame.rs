@@ -1,6 +1,7 @@
 //! What is computed for a frame before it is drawn. It is derived from the simulation, the [`Ui`](super::Ui), the time
 //! and the size of the screen.
 
+use super::cursors::Cursors;
 use super::layout::{Layout, SizeClass};
 use super::{LogSpace, Pane, Scene};
 use crate::session::OpenPlay;
@@ -20,6 +21,8 @@ pub(crate) struct Frame {
     minute: Option<u64>,
     scene: Option<Scene>,
     pub(crate) past_steps: PastSteps,
+    /// The cursors before this frame clamped them, if it was prepared in the middle of a command.
+    unclamped_cursors: Option<Box<Cursors>>,
 }
 
 /// What the panes need to know about the layout, before a long status line covers any of them.
@@ -111,6 +114,14 @@ impl Frame {
         // Outside the presenter view, a lecture is shown like any other play.
         self.log_space.is_lecture =
             presents && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
+    }
+
+    pub(crate) fn keep_unclamped_cursors(&mut self, cursors: Cursors) {
+        self.unclamped_cursors = Some(Box::new(cursors));
+    }
+
+    pub(crate) fn take_unclamped_cursors(&mut self) -> Option<Cursors> {
+        self.unclamped_cursors.take().map(|cursors| *cursors)
     }
 
     pub(crate) fn set_minute(&mut self, minute: Option<u64>) {

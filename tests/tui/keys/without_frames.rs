@@ -87,7 +87,8 @@ fn while_the_clock_runs_a_key_acts_on_the_server_that_the_last_frame_named() {
 
 #[test]
 fn random_inputs_give_the_same_session_with_a_frame_after_each_and_with_none() {
-    for seed in 0..short_or_long(60, 900) {
+    // In the last two, the list of messages is shorter for a moment in the middle of a command.
+    for seed in (0..short_or_long(60, 900)).chain([264, 729]) {
         let mut rng = SeededRng::new(seed, Purpose::Faults, 0, 0);
         let mut drawn = match seed % 6 {
             0 => TestWindow::shipped(pick(&mut rng, LESSONS).name),

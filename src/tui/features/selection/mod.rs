@@ -139,7 +139,7 @@ pub(crate) fn follow_leader(app: &mut App) {
             app.ui.selection.move_to(played.role_play().server);
         }
     } else if is_following && !is_writing_to_selected(app) {
-        let is_working = app.has_work() && app.has_requested_work();
+        let is_working = app.is_in_middle_of_command();
         app.ui.selection.follow(app.simulation.view().leader(), is_working);
     }
 }
