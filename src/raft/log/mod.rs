@@ -25,7 +25,7 @@ pub mod wire;
 
 pub(crate) use chunk::Chunk;
 pub use codec::{DecodeError, DecodeKind};
-pub use config::{Config, Members};
+pub use config::{Config, Joint, Members};
 pub use entry::{Entries, Entry, HardState, Payload};
 pub use raft_log::{LogComparison, LogPosition, RaftLog};
 pub use shared_list::SharedList;

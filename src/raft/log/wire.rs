@@ -31,6 +31,8 @@ pub const SNAPSHOT_POINT: u8 = 0x11;
 /// The tag of a save mark.
 pub const SAVE_MARK: u8 = 0x12;
 
+/// Set in a configuration's count of voters if it is joint. The new voters then follow the old ones.
+const JOINT_FLAG: u32 = 1 << 31;
 const TAG_BYTES: usize = 1;
 /// The size of the length before a key or a value.
 const LENGTH_BYTES: usize = size_of::<u32>();
@@ -142,8 +144,13 @@ pub fn encode_members(members: Members) -> Vec<u8> {
 pub(crate) fn encode_members_with_addresses(members: Members, addresses: &Addresses) -> Vec<u8> {
     let mut bytes = vec![MEMBERS];
     let mut out = Writer::new(&mut bytes);
-    out.count(members.voters.len());
-    put_nodes(&mut out, members.voters);
+    let flag = if members.joint.is_some() { JOINT_FLAG as usize } else { 0 };
+    out.count(members.old_voters().len() | flag);
+    put_nodes(&mut out, members.old_voters());
+    if let Some(joint) = members.joint {
+        out.count(joint.new.len());
+        put_nodes(&mut out, joint.new);
+    }
     let flag = if addresses.is_empty() { 0 } else { addresses::PRESENT_FLAG as usize };
     out.count(members.learners.len() | flag);
     put_nodes(&mut out, members.learners);
@@ -344,22 +351,29 @@ pub(crate) fn read_command<'a>(reader: &mut Reader<'a>) -> Result<Command<'a>, D
 fn members_at(bytes: &[u8], offset: usize) -> Result<Members, DecodeError> {
     let mut reader = Reader::from(bytes, offset);
     let _tag = reader.u8()?;
-    let (Members { voters, learners }, _) = read_configuration(&mut reader)?;
+    let (members, _) = read_configuration(&mut reader)?;
     reader.finish()?;
-    if voters.is_empty() || !voters.intersection(learners).is_empty() {
+    let has_empty_set =
+        members.old_voters().is_empty() || members.joint.is_some_and(|joint| joint.new.is_empty());
+    if has_empty_set || !members.voters.intersection(members.learners).is_empty() {
         return Err(error_at(DecodeKind::NotMembers, offset));
     }
-    Ok(Members { voters, learners })
+    Ok(members)
 }
 
 fn read_configuration(reader: &mut Reader<'_>) -> Result<(Members, Addresses), DecodeError> {
-    let voter_count = reader.u32()?;
-    let voters = read_nodes(reader, voter_count)?;
     let count_and_flag = reader.u32()?;
-    let learners = read_nodes(reader, count_and_flag & !addresses::PRESENT_FLAG)?;
+    let mut members =
+        Members::new(read_nodes(reader, count_and_flag & !JOINT_FLAG)?, NodeSet::EMPTY);
+    if count_and_flag & JOINT_FLAG != 0 {
+        let count = reader.u32()?;
+        members = members.joined_with(read_nodes(reader, count)?);
+    }
+    let count_and_flag = reader.u32()?;
+    members.learners = read_nodes(reader, count_and_flag & !addresses::PRESENT_FLAG)?;
     let has_addresses = count_and_flag & addresses::PRESENT_FLAG != 0;
     let addresses = if has_addresses { addresses::read(reader)? } else { Addresses::new() };
-    Ok((Members { voters, learners }, addresses))
+    Ok((members, addresses))
 }
 
 /// Reads `count` server ids, which must be in ascending order.

@@ -23,7 +23,7 @@ impl RaftNode {
         let replies = self.tally(in_contact);
         let (keeps_leading, rule_off) = self.rules.judge(|rules| {
             // With `quorum-keeps-leading` on, a leader stays in office only if a quorum has replied.
-            prevote::leads_on(rules, replies.counted().len(), self.quorum_under(rules).size())
+            prevote::leads_on(rules, self.tally_under(rules, in_contact))
         });
         // If the node keeps leading only because a rule is off, attribute the tick's later events to that rule.
         effects.rule_off = rule_off;
@@ -32,6 +32,7 @@ impl RaftNode {
             let why = StepDown::NoQuorum {
                 heard: replies.of_others().counted(),
                 needed: replies.needed(),
+                joint: replies.joint(),
             };
             self.become_follower(why, rng, effects);
         }
@@ -43,7 +44,7 @@ impl RaftNode {
         let has_replied = |peer: &NodeId| {
             self.progress(*peer).is_some_and(|progress| progress.silent_ticks() < timeout)
         };
-        self.voters_among(self.peers().filter(has_replied).collect())
+        self.voters_among(self.peers().iter().filter(has_replied).collect())
     }
 
     /// Records that a follower has replied, so that it counts towards the leader's quorum.

@@ -52,12 +52,7 @@ impl RaftNode {
         let (verdict, rule_off) = self.rules.judge(|rules| {
             // `judge` may try other rules, which can change the voters and the quorum size.
             let tally = if rules == self.rules { tally } else { self.tally_under(rules, servers) };
-            let facts = CountFacts {
-                entry_term,
-                current: current_term,
-                holders: tally.counted(),
-                needed: tally.needed(),
-            };
+            let facts = CountFacts { entry_term, current: current_term, copies: tally };
             commit::commit_by_counting(rules, facts)
         });
         let holders = tally.counted();
@@ -68,6 +63,7 @@ impl RaftNode {
                     current: current_term,
                     holders,
                     needed: tally.needed(),
+                    joint: tally.joint(),
                 };
                 self.commit_to(index, cause, rule_off, effects);
                 self.start_reads(effects);

@@ -129,6 +129,10 @@ impl RaftNode {
         if membership.has_changes() {
             digest.nodes(self.members().voters.iter());
             digest.nodes(self.members().learners.iter());
+            if let Some(joint) = self.members().joint {
+                digest.nodes(joint.old.iter());
+                digest.nodes(joint.new.iter());
+            }
         }
         if let RoleState::Leader(leadership) = state {
             self.digest_leadership(leadership, digest);

@@ -251,8 +251,11 @@ impl RaftNode {
             Ok(votes) => {
                 self.votes = votes;
                 self.grant_count += 1;
-                let needed = election.needed();
-                let event = Event::VoteCounted { from, term, votes, needed, members: voters.len() };
+                let tally = election.of(votes);
+                // Under joint consensus, the number of votes that a win took depends on who gave them.
+                let needed = if is_late_vote { election.needed() } else { tally.needed() };
+                let (members, joint) = (voters.len(), tally.joint());
+                let event = Event::VoteCounted { from, term, votes, needed, members, joint };
                 effects.emit_with(rule_off, event);
                 if matches!(self.state, RoleState::Candidate(_)) {
                     self.lead_if_elected(effects);
@@ -267,7 +270,7 @@ impl RaftNode {
             return;
         }
         // If the distinct voters alone are too few, the win is due to `votes-counted-once` being off.
-        if rule_off.is_none() && !self.quorum_under(self.rules).is_met_by(self.votes.len()) {
+        if rule_off.is_none() && !self.is_enough_with_grants(self.rules, self.votes.len()) {
             rule_off = Some(RuleName::VotesCountedOnce);
         }
         self.become_leader(rule_off, effects);
@@ -275,9 +278,13 @@ impl RaftNode {
 
     /// Whether the votes, or the pre-votes, are enough under `rules`.
     pub(super) fn has_enough_votes(&self, rules: Rules) -> bool {
+        self.is_enough_with_grants(rules, self.grant_count)
+    }
+
+    fn is_enough_with_grants(&self, rules: Rules, grant_count: usize) -> bool {
         let tally = self.tally_under(rules, self.votes);
         // Repeated votes and votes of non-voters. There are none unless a rule is or was off.
-        let invalid_grants = self.grant_count - tally.counted().len();
+        let invalid_grants = grant_count - tally.counted().len();
         tally.is_enough_with(invalid_grants)
     }
 }

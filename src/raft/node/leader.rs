@@ -4,7 +4,7 @@
 //! `unpipelined` without. Read `committing` next.
 
 use super::effects::Effects;
-use super::event::{AckIgnoreReason, Event, Implausible, MembersCause};
+use super::event::{AckIgnoreReason, Event, IfJoint, Implausible, MembersCause};
 use super::progress::{CanSend, Progress};
 use super::raft_node::{RaftNode, WaitsFor};
 use super::read::Reads;
@@ -14,7 +14,7 @@ use super::rules::{RuleName, commit, elections};
 use super::settings::APPEND_BYTES_MAX;
 use super::tally::Tally;
 use super::transfer::Transfer;
-use crate::raft::ids::{Index, NodeId, NodeMap, Term};
+use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{Entries, LogPosition, entry::NOOP, wire::MEMBERS};
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, Message};
@@ -22,7 +22,7 @@ use crate::raft::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, M
 /// A leader's volatile state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leadership {
-    /// One per member, including the leader, whose own `matchIndex` is its last durable index.
+    /// One per member and outgoing voter, including the leader, whose own `matchIndex` is its last durable index.
     pub(super) progress: NodeMap<Progress>,
     /// The votes that elected this leader.
     pub(super) election: Box<Tally>,
@@ -69,6 +69,7 @@ impl RaftNode {
             needed: self.vote_tally().needed(),
             last,
             members: self.members().voters.len(),
+            joint: self.vote_tally().joint(),
         };
         effects.emit_with(rule_off.or(match_rule_off).or(noop_rule_off), event);
         if begins_with_noop {
@@ -81,7 +82,7 @@ impl RaftNode {
     /// Makes the node leader with these votes, without appending or sending anything. For runs that start from a preset
     /// state.
     #[cfg(feature = "sim")]
-    pub(crate) fn become_preset_leader(&mut self, votes: crate::raft::ids::NodeSet) {
+    pub(crate) fn become_preset_leader(&mut self, votes: NodeSet) {
         self.votes = votes;
         self.grant_count = votes.len();
         self.init_leadership(Index::ZERO);
@@ -90,7 +91,7 @@ impl RaftNode {
     /// Sets up a leader's volatile state, with each `nextIndex` just after its log.
     fn init_leadership(&mut self, initial_match: Index) {
         let last_index = self.log.last_index();
-        let progress = NodeMap::new(self.with_self(self.members().all()), |node| {
+        let progress = NodeMap::new(self.replication_group(), |node| {
             let match_index =
                 if node == self.id { self.saves.durable_index } else { initial_match };
             Progress::new(match_index, last_index)
@@ -132,8 +133,15 @@ impl RaftNode {
     pub(super) fn append(&mut self, payload: &[u8], effects: &mut Effects) -> Index {
         let term = self.hard_state.term;
         let index = self.log.append(term, payload);
-        effects.emit(Event::Appended { first: index, last: index, term, noop: payload == [NOOP] });
         let is_config_entry = payload.first() == Some(&MEMBERS);
+        let joint = IfJoint(if is_config_entry { self.joint_step(payload) } else { None });
+        effects.emit(Event::Appended {
+            first: index,
+            last: index,
+            term,
+            noop: payload == [NOOP],
+            joint,
+        });
         if is_config_entry {
             let entry = Entries::single(index, term, payload);
             self.scan_for_config_entries(&entry, MembersCause::Appended, effects);
@@ -152,7 +160,7 @@ impl RaftNode {
             leadership.batch = BatchCache { first, log_end, entries: entries.clone() };
         }
         self.save_entries(entries);
-        for peer in self.peers() {
+        for peer in self.peers().iter() {
             self.send_entries(peer, effects);
         }
         self.count_own_disk(effects);
@@ -198,27 +206,35 @@ impl RaftNode {
     }
 
     /// Sends every follower a heartbeat.
+    pub(super) fn send_heartbeats(&mut self, effects: &mut Effects) {
+        let RoleState::Leader(leadership) = &mut self.state else {
+            unreachable!("only a leader sends heartbeats");
+        };
+        if self.rules.is_pipelining() {
+            leadership.silent_ticks = 0;
+            // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
+            // arbitrarily frequent.
+            if !self.members().learners.is_empty() && self.pending_read_round().is_none() {
+                self.count_heartbeat_to_learners();
+            }
+        }
+        self.send_heartbeats_to(self.peers(), effects);
+    }
+
+    /// Sends each of `peers` a heartbeat.
     ///
     /// With pipelining, a heartbeat never carries entries, but its `prev` is the entry before `nextIndex`. This is how a lost
     /// append is detected: the follower lacks that entry, rejects the heartbeat, and is sent the entries again. There is no
     /// other retransmission timer.
-    pub(super) fn send_heartbeats(&mut self, effects: &mut Effects) {
+    #[inline(always)]
+    pub(super) fn send_heartbeats_to(&mut self, peers: NodeSet, effects: &mut Effects) {
         if !self.rules.is_pipelining() {
-            self.retry_or_send_heartbeats(self.peers().collect(), effects);
+            self.retry_or_send_heartbeats(peers, effects);
             return;
         }
-        let RoleState::Leader(leadership) = &mut self.state else {
-            unreachable!("only a leader sends heartbeats");
-        };
-        leadership.silent_ticks = 0;
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
         let round = self.pending_read_round();
-        // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
-        // arbitrarily frequent.
-        if round.is_none() && !self.members().learners.is_empty() {
-            self.count_heartbeat_to_learners();
-        }
-        for peer in self.peers() {
+        for peer in peers.iter() {
             if self.needs_snapshot(peer) {
                 self.send_snapshot(peer, effects);
                 // A snapshot serves as a heartbeat, but it carries no read round.

@@ -3,11 +3,11 @@
 //! A change is a log entry that lists all voters and learners. A server uses the latest such entry in its log, committed
 //! or not, or else the initial configuration. The majorities of two configurations overlap only if they differ by at
 //! most one voter, so a change waits until the previous one is committed. [`super::rules::membership`] makes the
-//! decisions.
+//! decisions. [`super::joint`] changes several voters at once.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
-use super::event::{CampaignDenial, ChangeDenial, Event, MembersCause, StepDown};
+use super::event::{CampaignDenial, ChangeDenial, Event, IfJoint, MembersCause, StepDown};
 use super::leader::Leadership;
 use super::progress::{IDLE_HEARTBEATS_MAX, Progress};
 use super::raft_node::{ProposeError, RaftNode};
@@ -43,8 +43,11 @@ pub enum ChangeKind {
 }
 
 impl MemberChange {
-    /// The change that leads from `before` to `after`, if they differ.
+    /// The change that leads from `before` to `after`; `None` if they are equal, or if either is joint.
     pub fn between(before: Members, after: Members) -> Option<Self> {
+        if before.joint.is_some() || after.joint.is_some() {
+            return None;
+        }
         // A promoted learner is a new voter too, so promotions come first.
         let differences = [
             (ChangeKind::Promote, before.learners.intersection(after.voters)),
@@ -63,7 +66,9 @@ impl MemberChange {
     /// The configuration after this change, or why the change is invalid.
     pub fn applied_to(self, members: Members) -> Result<Members, ChangeDenial> {
         let node = self.node;
-        let Members { mut voters, mut learners } = members;
+        let Members { mut voters, mut learners, joint: None } = members else {
+            return Err(ChangeDenial::Joint);
+        };
         let is_member = members.all().contains(node);
         match self.what {
             ChangeKind::Learner if is_member => return Err(ChangeDenial::IsMember { node }),
@@ -88,7 +93,7 @@ impl MemberChange {
         if voters.is_empty() {
             return Err(ChangeDenial::LastVoter { node });
         }
-        Ok(Members { voters, learners })
+        Ok(Members::new(voters, learners))
     }
 }
 
@@ -147,8 +152,13 @@ impl Membership {
     }
 
     /// The index of the last configuration entry in the log.
-    fn last_change(&self) -> Option<Index> {
+    pub(super) fn last_change(&self) -> Option<Index> {
         self.in_log.last().map(|entry| entry.index)
+    }
+
+    /// Whether a change by joint consensus can be in progress. This is the quick test for every input.
+    pub(super) fn has_entry_or_is_joint(&self) -> bool {
+        !self.in_log.is_empty() || self.before_log.joint.is_some()
     }
 
     /// Whether the log has a configuration entry, or `current` differs from `before_log`.
@@ -174,19 +184,7 @@ impl RaftNode {
         address: Option<Arc<str>>,
         effects: &mut Effects,
     ) -> Result<LogPosition, ProposeError> {
-        if !self.is_leading() {
-            return Err(ProposeError::NotLeader(self.leader));
-        }
-        if let Some(transfer) = self.transferring() {
-            return Err(ProposeError::Transferring(transfer.to));
-        }
-        let facts = ChangeFacts {
-            pending: self.pending_change(),
-            committed: self.log.term_at(self.commit_index).unwrap_or_default(),
-            current: self.hard_state.term,
-        };
-        let (verdict, rule_off) = self.rules.judge(|rules| membership::may_change(rules, facts));
-        verdict.map_err(ProposeError::Members)?;
+        let rule_off = self.check_may_change()?;
         let members = change.applied_to(self.members()).map_err(ProposeError::Members)?;
         if change.what == ChangeKind::Promote && self.has_correction(Correction::PromotionWaits) {
             self.check_caught_up(change.node).map_err(ProposeError::Members)?;
@@ -201,6 +199,32 @@ impl RaftNode {
         self.commit_after_change(effects);
         self.finish(effects);
         Ok(LogPosition { index, term: self.hard_state.term })
+    }
+
+    /// Checks that this node may begin a change of either kind now. Returns any disabled rule that would forbid it.
+    pub(super) fn check_may_change(&self) -> Result<Option<RuleName>, ProposeError> {
+        if !self.is_leading() {
+            return Err(ProposeError::NotLeader(self.leader));
+        }
+        if let Some(transfer) = self.transferring() {
+            return Err(ProposeError::Transferring(transfer.to));
+        }
+        // The two configurations differ only while a rule is off.
+        if self.membership.latest().joint.is_some() || self.members().joint.is_some() {
+            return Err(ProposeError::Members(ChangeDenial::Joint));
+        }
+        let facts = self.change_facts();
+        let (verdict, rule_off) = self.rules.judge(|rules| membership::may_change(rules, facts));
+        verdict.map_err(ProposeError::Members)?;
+        Ok(rule_off)
+    }
+
+    pub(super) fn change_facts(&self) -> ChangeFacts {
+        ChangeFacts {
+            pending: self.uncommitted_change(),
+            committed: self.log.term_at(self.commit_index).unwrap_or_default(),
+            current: self.hard_state.term,
+        }
     }
 
     /// Checks that promoting a learner would not delay commits (diss. 4.2.1). Ideally the learner has every committed
@@ -236,13 +260,15 @@ impl RaftNode {
         }
     }
 
-    /// The server that the log's last membership change removes, as a set. Empty if that change removes none.
+    /// The servers that the log's last membership change removes. Those of `C_new` count from `C_old,new` on.
     pub(crate) fn last_removed(&self) -> NodeSet {
         let Some(change) = self.membership.in_log.last() else {
             return NodeSet::EMPTY;
         };
         let before = self.members_at(change.index.prev());
-        before.all().difference(change.members.all())
+        let leaving =
+            change.members.joint.map_or(NodeSet::EMPTY, |joint| joint.old.difference(joint.new));
+        before.all().difference(change.members.all()).union(leaving)
     }
 
     /// The configuration in use.
@@ -273,8 +299,17 @@ impl RaftNode {
         self.update_members(MembersCause::Installed, effects);
     }
 
-    /// The index of the last membership change, unless the node knows that it is committed.
+    /// The index of the last membership change, unless the node knows that it is complete. `C_old,new` is pending even if it
+    /// is committed; if it is only in a snapshot, this is the snapshot's last index.
     pub fn pending_change(&self) -> Option<Index> {
+        if self.membership.latest().joint.is_some() {
+            return Some(self.membership.last_change().unwrap_or(self.log.base().index));
+        }
+        self.uncommitted_change()
+    }
+
+    /// The index of the last configuration entry, unless the node knows that it is committed.
+    pub(super) fn uncommitted_change(&self) -> Option<Index> {
         self.membership.last_change().filter(|index| *index > self.commit_index)
     }
 
@@ -284,7 +319,7 @@ impl RaftNode {
     }
 
     fn may_campaign_under(&self, rules: Rules) -> Result<(), CampaignDenial> {
-        let is_last_change_committed = self.pending_change().is_none();
+        let is_last_change_committed = self.uncommitted_change().is_none();
         membership::may_campaign(rules, self.id, self.membership.current, is_last_change_committed)
     }
 
@@ -345,9 +380,26 @@ impl RaftNode {
             return;
         }
         self.membership.current = members;
-        let Members { voters, learners } = members;
-        effects.emit_with(rule_off, Event::Configured { why, voters, learners });
-        let nodes = self.with_self(members.all());
+        let event = Event::Configured {
+            why,
+            voters: members.old_voters(),
+            learners: members.learners,
+            new_voters: IfJoint(members.joint.map(|joint| joint.new)),
+        };
+        effects.emit_with(rule_off, event);
+        self.regroup_followers();
+        // With fewer voters, more reads may have a majority.
+        self.confirm_reads(effects);
+    }
+
+    /// The servers whose progress a leader tracks, including itself.
+    pub(super) fn replication_group(&self) -> NodeSet {
+        self.with_self(self.members().all().union(self.outgoing()))
+    }
+
+    /// Makes a leader track the servers of [`Self::replication_group`].
+    pub(super) fn regroup_followers(&mut self) {
+        let nodes = self.replication_group();
         if let RoleState::Leader(Leadership { progress, reads, .. }) = &mut self.state {
             // A new member is sent the last entry first: its rejection says how far back to go.
             let before_last = self.log.last_index().prev();
@@ -356,8 +408,6 @@ impl RaftNode {
                 // A new member has answered no round yet.
                 reads.answered.regroup(nodes, |_| 0);
             }
-            // With fewer voters, more reads may have a majority.
-            self.confirm_reads(effects);
         }
     }
 

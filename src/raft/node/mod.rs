@@ -180,7 +180,7 @@
 //!
 //! Read `raft_node` first: the inputs and the changes of role, with `timer` for the election timer and `receiving` for
 //! the check of each message's term. Then `elections`, `follower`, `leader` with `progress`, and `committing`. Then
-//! the extensions: `transfer`, `prevote`, `check_quorum`, `read`, `membership` and `snapshot`.
+//! the extensions: `transfer`, `prevote`, `check_quorum`, `read`, `membership`, `joint` and `snapshot`.
 //!
 //! Whatever Raft allows or forbids is decided in `rules`, one small function per rule, and every rule can be switched off
 //! to see what breaks. Whatever takes a majority is counted in a [`Tally`], and only `quorum` says whether that is enough.
@@ -202,6 +202,7 @@ pub mod elections;
 pub mod event;
 #[doc(hidden)]
 pub mod follower;
+mod joint;
 #[doc(hidden)]
 pub mod leader;
 #[doc(hidden)]

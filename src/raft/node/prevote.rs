@@ -146,11 +146,15 @@ impl RaftNode {
         };
         self.votes = votes;
         self.grant_count += 1;
-        let needed = self.vote_tally().needed();
+        let tally = self.vote_tally();
+        let (needed, joint) = (tally.needed(), tally.joint());
         let members = self.members().voters.len();
-        effects.emit_with(rule_off, Event::PrevoteCounted { from, term, votes, needed, members });
+        effects.emit_with(
+            rule_off,
+            Event::PrevoteCounted { from, term, votes, needed, members, joint },
+        );
         if self.has_enough_votes(self.rules) {
-            self.campaign(CampaignCause::Prevote { votes, needed }, rng, effects);
+            self.campaign(CampaignCause::Prevote { votes, needed, joint }, rng, effects);
         }
     }
 

@@ -2,15 +2,14 @@
 //!
 //! Votes, pre-votes, commits, check-quorum and reads all ask whether enough voters agree. Each makes a
 //! [`Tally`](super::Tally) of those voters, and the tally asks its [`Quorum`]. Events and the screen show that same tally,
-//! so they cannot disagree with the decision. The functions in `rules` get plain numbers instead of a tally, and rebuild
-//! its quorum with [`Quorum::of_size`].
+//! so they cannot disagree with the decision. Under joint consensus, a tally has one quorum for each set of voters.
 //!
 //! One exception is deliberate: with the rule `votes-counted-once` off, a candidate adds repeated votes that no tally
 //! shows. Read `tally` next.
 
 use super::rules::{Rules, elections};
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::log::Members;
+
 use crate::raft::log::config::held_by;
 
 /// How many voters it takes to decide: a majority, or fewer while a rule is off.
@@ -20,19 +19,10 @@ pub(super) struct Quorum {
 }
 
 impl Quorum {
-    /// The quorum of a configuration. `recent_peers` returns how many other servers the node has heard from lately, and is
+    /// The quorum of a set of voters. `recent_peers` returns how many other servers the node has heard from lately, and is
     /// called only while `alive-or-not` is off.
-    pub(super) fn new(
-        rules: Rules,
-        members: Members,
-        recent_peers: impl FnOnce() -> usize,
-    ) -> Self {
-        Self { size: elections::quorum(rules, members, recent_peers) }
-    }
-
-    /// A quorum whose size is already known, such as from an event.
-    pub(super) fn of_size(size: usize) -> Self {
-        Self { size }
+    pub(super) fn new(rules: Rules, voters: NodeSet, recent_peers: impl FnOnce() -> usize) -> Self {
+        Self { size: elections::quorum(rules, voters, recent_peers) }
     }
 
     pub(super) fn size(self) -> usize {
@@ -47,11 +37,6 @@ impl Quorum {
     /// Whether this many voters are enough.
     pub(super) fn is_met_by(self, count: usize) -> bool {
         count >= self.size
-    }
-
-    /// Whether this many voters are more than enough.
-    pub(super) fn is_exceeded_by(self, count: usize) -> bool {
-        count > self.size
     }
 
     /// How many voters are missing if `count` have agreed.

@@ -359,10 +359,12 @@ impl RaftNode {
         matches!(self.state, RoleState::Leader(_))
     }
 
-    /// All other members, to which a leader replicates.
-    pub(super) fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        let me = self.id;
-        self.members().all().iter().filter(move |peer| *peer != me)
+    /// The other servers to which this node replicates; empty unless it leads.
+    pub(super) fn peers(&self) -> NodeSet {
+        let RoleState::Leader(leadership) = &self.state else {
+            return NodeSet::EMPTY;
+        };
+        leadership.progress.nodes().difference(NodeSet::from_iter([self.id]))
     }
 
     pub(super) fn other_voters(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -484,6 +486,9 @@ impl RaftNode {
 
     fn save_and_apply(&mut self, effects: &mut Effects) {
         self.count_own_vote(effects);
+        if self.membership.has_entry_or_is_joint() {
+            self.continue_joint_change(effects);
+        }
         let hard_state = self.hard_state_to_save();
         if hard_state.is_some() || self.saves.has_log_changes() {
             effects.save = self.saves.begin(hard_state);

@@ -154,8 +154,8 @@ impl RaftNode {
             let reads = self.reads_mut().expect("a read is waiting");
             reads.waiting.pop_front();
             reads.proofs.push_back(ReadProof { round, answered });
-            let needed = replies.needed();
-            effects.emit(Event::ReadProved { round: round.get(), index, answered, needed });
+            let (needed, joint) = (replies.needed(), replies.joint());
+            effects.emit(Event::ReadProved { round: round.get(), index, answered, needed, joint });
         }
     }
 

@@ -76,9 +76,9 @@ impl RaftNode {
         }
     }
 
-    /// How many voters make a quorum.
+    /// How many voters make a quorum; under joint consensus, the fewest that can.
     pub fn quorum(&self) -> usize {
-        self.quorum_under(self.rules).size()
+        self.tally(NodeSet::EMPTY).needed()
     }
 
     /// Its election timer, if one is running.

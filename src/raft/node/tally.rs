@@ -1,9 +1,10 @@
-//! Counts votes, copies or replies against one server's set of voters.
+//! Counts votes, copies or replies against one server's set of voters, or against both sets of a joint configuration.
 //!
 //! Servers can disagree about who the voters are, and each server's view changes over time. So a [`Tally`] stores a
 //! count such as "2 of 3" together with the voters that it refers to. The node decides by tallies, and the window shows
 //! the same ones.
 
+use super::event::{IfJoint, JointCount, SetCount};
 use super::quorum::Quorum;
 use super::raft_node::RaftNode;
 use super::role::RoleState;
@@ -12,11 +13,21 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Members;
 use std::fmt;
 
-/// A subset of a server's voters, and the quorum that it must reach. Displays as `2 of 3`, or as `2/3` with `{:#}`.
+/// A subset of a server's voters, and the quorum that it must reach. Displays as `2 of 3`, or as `2/3` with `{:#}`. Under
+/// joint consensus it must reach two quorums, and displays as `old 2 of 3, new 2 of 5`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tally {
     server: NodeId,
     counted: NodeSet,
+    /// All voters or, under joint consensus, the old ones.
+    first: VoterSet,
+    /// The new voters, under joint consensus.
+    second: Option<VoterSet>,
+}
+
+/// Voters that must agree by a quorum of their own.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct VoterSet {
     voters: NodeSet,
     quorum: Quorum,
 }
@@ -25,31 +36,55 @@ impl Tally {
     /// Creates an empty tally from a configuration alone, such as that of a server that is down.
     pub(crate) fn for_members(server: NodeId, members: Members, rules: Rules) -> Self {
         // Without a running node to ask, every voter is taken to be up.
-        let quorum = Quorum::new(rules, members, || members.voters.len());
-        Self::empty(server, members, rules, quorum)
+        Self::empty(server, members, rules, || members.voters.len())
     }
 
-    fn empty(server: NodeId, members: Members, rules: Rules, quorum: Quorum) -> Self {
+    /// `recent_peers` is as for [`Quorum::new`].
+    #[inline(always)]
+    fn empty(
+        server: NodeId,
+        members: Members,
+        rules: Rules,
+        recent_peers: impl Fn() -> usize,
+    ) -> Self {
         let everyone = members.all().union(NodeSet::from_iter([server]));
-        let voters = membership::who_counts(rules, members, everyone);
-        Self { server, counted: NodeSet::EMPTY, voters, quorum }
+        // Empty, unless `only-voters-count` is off.
+        let non_voters =
+            membership::who_counts(rules, members, everyone).difference(members.voters);
+        let set = |voters: NodeSet| VoterSet {
+            voters: voters.union(non_voters),
+            quorum: Quorum::new(rules, voters, &recent_peers),
+        };
+        let (first, second) = match membership::separate_majorities(rules, members) {
+            Some(joint) => (set(joint.old), Some(set(joint.new))),
+            None => (set(members.voters), None),
+        };
+        Self { server, counted: NodeSet::EMPTY, first, second }
     }
 
     /// The same tally, but counting the voters among `servers`.
     #[must_use]
+    #[inline(always)]
     pub fn of(self, servers: NodeSet) -> Self {
-        Self { counted: servers.intersection(self.voters), ..self }
+        Self { counted: servers.intersection(self.voters()), ..self }
     }
 
     /// Removes the server itself from the tally. If it was counted, the quorum shrinks by one.
     #[must_use]
     pub fn of_others(mut self) -> Self {
-        if self.counted.contains(self.server) {
-            self.quorum = self.quorum.less_one();
+        let was_counted = self.counted.remove(self.server);
+        for set in std::iter::once(&mut self.first).chain(&mut self.second) {
+            if set.voters.remove(self.server) && was_counted {
+                set.quorum = set.quorum.less_one();
+            }
         }
-        self.counted.remove(self.server);
-        self.voters.remove(self.server);
         self
+    }
+
+    /// Under joint consensus, the tallies of the old voters and of the new.
+    pub fn halves(self) -> Option<[Self; 2]> {
+        let half = |set| Self { first: set, second: None, ..self }.of(self.counted);
+        self.second.map(|second| [half(self.first), half(second)])
     }
 
     /// The server whose configuration defines the voters.
@@ -61,67 +96,118 @@ impl Tally {
         self.counted
     }
 
-    /// The servers that can count: the voters, and the learners too while `only-voters-count` is off.
+    /// The servers that can count: the voters of either set, and the learners too while `only-voters-count` is off.
+    #[inline(always)]
     pub fn voters(self) -> NodeSet {
-        self.voters
+        self.second.map_or(self.first.voters, |second| second.voters.union(self.first.voters))
     }
 
     /// The voters that are not counted.
     pub(crate) fn uncounted(self) -> NodeSet {
-        self.voters.difference(self.counted)
+        self.voters().difference(self.counted)
     }
 
-    /// A majority of the voters, or fewer while a rule is off.
+    /// A majority of the voters, or fewer while a rule is off. Under joint consensus no single number decides, and this
+    /// is the counted voters plus the [missing](Self::missing) ones.
+    #[inline(always)]
     pub fn needed(self) -> usize {
-        self.quorum.size()
+        if self.second.is_some() {
+            self.counted.len() + self.missing()
+        } else {
+            self.first.quorum.size()
+        }
     }
 
-    /// How many more voters are needed for a quorum.
+    /// How many more voters are needed at least.
     pub fn missing(self) -> usize {
-        self.quorum.shortfall(self.counted.len())
+        let Some([old, new]) = self.halves() else {
+            return self.first.quorum.shortfall(self.counted.len());
+        };
+        // A server in both sets would count in both.
+        let shared = old.uncounted().intersection(new.uncounted()).len();
+        old.missing() + new.missing() - shared.min(old.missing()).min(new.missing())
     }
 
+    #[inline(always)]
     pub fn is_enough(self) -> bool {
-        self.quorum.is_met_by(self.counted.len())
+        self.is_enough_with(0)
     }
 
-    /// Whether `extra` more votes would complete the quorum.
+    /// Whether `extra` more votes would complete each quorum.
+    #[inline(always)]
     pub(super) fn is_enough_with(self, extra: usize) -> bool {
-        let count = self.counted.len() + extra;
-        self.quorum.is_met_by(count)
+        let is_met = |set: VoterSet| {
+            set.quorum.is_met_by(self.counted.intersection(set.voters).len() + extra)
+        };
+        is_met(self.first) && self.second.is_none_or(is_met)
     }
 
     /// The highest index that enough of the counted servers hold; `None` if too few are counted.
     pub(super) fn replicated_index(self, match_index: impl Fn(NodeId) -> Index) -> Option<Index> {
-        self.quorum.replicated_index(self.counted, match_index)
+        let index_in = |set: VoterSet| {
+            set.quorum.replicated_index(self.counted.intersection(set.voters), &match_index)
+        };
+        let index = index_in(self.first);
+        // `None` is less than any index.
+        self.second.map_or(index, |second| index.min(index_in(second)))
     }
 
-    /// Whether the quorum is reached and is a true majority. With a rule off, a quorum can be smaller.
+    /// Whether each quorum is reached and is a true majority. With a rule off, a quorum can be smaller.
     pub(crate) fn is_majority(self) -> bool {
-        self.is_enough() && self.quorum.is_majority_of(self.voters)
+        let is_majority = |set: VoterSet| set.quorum.is_majority_of(set.voters);
+        self.is_enough() && is_majority(self.first) && self.second.is_none_or(is_majority)
+    }
+
+    /// Both counts, as events hold them.
+    #[inline(always)]
+    pub(crate) fn joint(self) -> IfJoint<JointCount> {
+        IfJoint(self.halves().map(|[old, new]| JointCount { old: old.count(), new: new.count() }))
+    }
+
+    #[cold]
+    fn count(self) -> SetCount {
+        let byte = |number| u8::try_from(number).expect("a cluster has fewer than 256 servers");
+        SetCount {
+            counted: byte(self.counted.len()),
+            voters: byte(self.voters().len()),
+            needed: byte(self.needed()),
+        }
+    }
+}
+
+#[cfg(feature = "sim")]
+impl Tally {
+    /// `2 of 3 votes`, or `2 votes (old 2 of 3, new 2 of 5)`.
+    pub(crate) fn with_noun(self, plural: &str) -> String {
+        self.joint().with_noun(self.counted.len(), self.voters().len(), plural)
+    }
+
+    /// What a decision needs: `3`, or under joint consensus the set that lacks its majority, as in `3 of the new voters`.
+    pub(crate) fn needs(self) -> String {
+        self.joint().needs(self.needed())
     }
 }
 
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(counts) = self.joint().0 {
+            return counts.fmt(f);
+        }
         let separator = if f.alternate() { "/" } else { " of " };
-        write!(f, "{}{separator}{}", self.counted.len(), self.voters.len())
+        write!(f, "{}{separator}{}", self.counted.len(), self.voters().len())
     }
 }
 
 impl RaftNode {
     /// Tallies `servers` against this node's current voters.
+    #[inline]
     pub fn tally(&self, servers: NodeSet) -> Tally {
         self.tally_under(self.rules, servers)
     }
 
+    #[inline(always)]
     pub(super) fn tally_under(&self, rules: Rules, servers: NodeSet) -> Tally {
-        Tally::empty(self.id, self.members(), rules, self.quorum_under(rules)).of(servers)
-    }
-
-    /// How many voters this node would need under `rules`.
-    pub(super) fn quorum_under(&self, rules: Rules) -> Quorum {
-        Quorum::new(rules, self.members(), || self.recent_peers.nodes().len())
+        Tally::empty(self.id, self.members(), rules, || self.recent_peers.nodes().len()).of(servers)
     }
 
     /// The tally of the current election. For a leader, this is the tally at the moment of its win.

@@ -6,7 +6,7 @@
 
 use super::behaviour::Correction;
 use super::effects::Effects;
-use super::event::{CampaignCause, CampaignDenial, Event, TransferEnd};
+use super::event::{CampaignCause, CampaignDenial, ChangeDenial, Event, TransferEnd};
 use super::raft_node::{ProposeError, RaftNode, WaitsFor};
 use super::role::RoleState;
 use super::rules::elections;
@@ -29,6 +29,9 @@ impl RaftNode {
     pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), ProposeError> {
         if !self.is_leading() {
             return Err(ProposeError::NotLeader(self.leader));
+        }
+        if self.membership.latest().joint.is_some() {
+            return Err(ProposeError::Members(ChangeDenial::Joint));
         }
         // Without this correction, a transfer to the leader itself always succeeds.
         let may_refuse = to != self.id || self.has_correction(Correction::TransfersEnd);

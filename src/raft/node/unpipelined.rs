@@ -15,7 +15,7 @@ impl RaftNode {
     /// Advances each follower's timer, and sends to those that have been sent nothing for a heartbeat interval.
     pub(super) fn tick_follower_timers(&mut self, effects: &mut Effects) {
         let mut due = NodeSet::EMPTY;
-        for peer in self.peers() {
+        for peer in self.peers().iter() {
             let ticks = self.member_progress_mut(peer).retries.tick();
             if elections::heartbeat_due(self.rules, ticks, self.settings.heartbeat_ticks) {
                 due.insert(peer);

@@ -4,7 +4,7 @@ use super::event::{Outcome, RequestId, TransferFailure, UnknownReason};
 use super::host::Host;
 use super::server::{Server, WaitingRequest};
 use crate::raft::command::{Command, Serial};
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{LogPosition, wire};
 use crate::raft::node::rules::commit::{self, AnswerTime};
 use crate::raft::node::{Effects, MemberChange, ProposeError, RaftNode, ReadProof, RuleName};
@@ -96,6 +96,29 @@ impl Server {
     ) -> Result<(), H::End> {
         effects.clear();
         let proposal = self.node.change_members_with_address(change, address, effects);
+        self.carry_out_change(request, proposal, effects, host)
+    }
+
+    /// Handles a change of the voters by joint consensus. It is answered now, or once `C_new` is applied.
+    pub fn change_voters<H: Host>(
+        &mut self,
+        request: RequestId,
+        voters: NodeSet,
+        effects: &mut Effects,
+        host: &mut H,
+    ) -> Result<(), H::End> {
+        effects.clear();
+        let proposal = self.node.change_voters(voters, effects);
+        self.carry_out_change(request, proposal, effects, host)
+    }
+
+    fn carry_out_change<H: Host>(
+        &mut self,
+        request: RequestId,
+        proposal: Result<LogPosition, ProposeError>,
+        effects: &mut Effects,
+        host: &mut H,
+    ) -> Result<(), H::End> {
         let mut early_answers = Vec::new();
         let index = self.answer_or_wait(request, proposal, &mut early_answers, host);
         if index.is_none() {

@@ -215,6 +215,7 @@ impl Server {
         if !self.transfers.is_empty() {
             self.answer_transfers(host);
         }
+
         if let Some((number, save)) = &mut effects.save {
             if save.snapshot.is_some() {
                 self.write_truncation(*number, save, host)?;
@@ -404,6 +405,7 @@ impl Server {
                     } else {
                         // A payload that is not a command is a configuration.
                         self.store.add_addresses(wire::addresses_of(bytes));
+                        wait_for_new_voters(&mut self.waiting, &self.node, entry);
                         Outcome::Ok
                     }
                 }
@@ -425,6 +427,20 @@ impl Server {
                 host.answer(waiting.request, answer, rule_off);
             }
         });
+    }
+}
+
+/// If the oldest request waits for `entry` and that is `C_old,new`, makes it wait for `C_new` instead, which the leader
+/// has appended by now.
+fn wait_for_new_voters(waiting: &mut VecDeque<WaitingRequest>, node: &RaftNode, entry: Entry<'_>) {
+    if node.members_at(entry.index).joint.is_some()
+        && let Some(index) = node.config_entry_indexes().find(|index| *index > entry.index)
+        && let Some(&change) = waiting.front()
+        && (change.index, change.term) == (entry.index, entry.term)
+    {
+        waiting.pop_front();
+        let position = waiting.partition_point(|other| other.index < index);
+        waiting.insert(position, WaitingRequest { index, ..change });
     }
 }
 

@@ -102,7 +102,10 @@ impl ClientLedger {
                 Request::Get { key } => Some(Arc::clone(key)),
                 _ => None,
             },
-            Request::Set { .. } | Request::Delete { .. } | Request::Members(_) => None,
+            Request::Set { .. }
+            | Request::Delete { .. }
+            | Request::Members(_)
+            | Request::Voters(_) => None,
             // A transfer makes no entry and a peek promises nothing, so there is nothing to check. Each request of a
             // batch has its own event.
             Request::Transfer { .. } | Request::Peek { .. } | Request::Together(_) => return,

@@ -2,6 +2,7 @@
 
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
+use super::majorities::unmet_majority;
 use super::node_model::NodeModel;
 use super::violation::describe_prefix;
 use crate::raft::command::Command;
@@ -165,8 +166,7 @@ impl Checker {
         };
         let voters = self.nodes.values().filter(|node| members.voters.contains(node.id));
         let holders: NodeSet = voters.filter(has_on_disk).map(|node| node.id).collect();
-        let needed = members.majority();
-        if holders.len() < needed {
+        if let Some(needed) = unmet_majority(members, holders) {
             let on_disk = match holders.len() {
                 0 => "no disk has it".to_owned(),
                 1 => format!("only {holders} has it on disk"),

@@ -2,6 +2,7 @@
 
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
+use super::majorities::unmet_majority;
 use super::node_model::last_common_index;
 use super::violation::ViolationKind;
 use super::violation::describe_prefix;
@@ -161,8 +162,7 @@ impl Checker {
 
     fn check_elected_by_quorum(&mut self, cx: EventContext<'_>, term: Term, votes: NodeSet) {
         let members = self.nodes[cx.node].members();
-        let needed = members.majority();
-        if votes.intersection(members.voters).len() < needed {
+        if let Some(needed) = unmet_majority(members, votes) {
             let problem =
                 format!("leads term {term} with the votes of {votes}, but needs {needed}");
             self.report_kind(cx, Invariant::ElectedByQuorum, ViolationKind::TooFewVotes, problem);

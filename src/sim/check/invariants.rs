@@ -44,6 +44,6 @@ table! {
     ExactlyOnce("exactly-once", "§8, diss. 6.3"),
     /// A snapshot equals the result of the log up to its index, and installing one undoes no commit.
     SnapshotExact("snapshot-exact", "§7"),
-    /// Members change one voter at a time, once the previous change and an entry from the leader's own term are committed.
+    /// Voters change one at a time or by joint consensus, once the previous change and an entry from the leader's own term are committed.
     QuorumsOverlap("quorums-overlap", "diss. 4.1, raft-dev, July 2015"),
 }

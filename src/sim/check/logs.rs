@@ -23,7 +23,8 @@ impl Checker {
     }
 
     /// Checks that a membership change is safe, so that every old majority overlaps every new one. The previous change
-    /// and an entry from the leader's own term must be committed, and at most one voter may differ.
+    /// and an entry from the leader's own term must be committed, and at most one voter may differ, except into
+    /// and out of a joint configuration.
     fn check_quorums_overlap(&mut self, cx: EventContext<'_>, index: Index) {
         let node = &self.nodes[cx.node];
         let Some(ConfigChange { old, old_index, new }) = node.config_change_at(index) else {
@@ -41,6 +42,16 @@ impl Checker {
             format!(
                 "changes the members with #{index} before it has committed an entry from its own term {term}"
             )
+        } else if old.joint.is_some() || new.joint.is_some() {
+            let keeps_a_set = match (old.joint, new.joint) {
+                (None, Some(joint)) => joint.old == old.voters,
+                (Some(joint), None) => joint.new == new.voters,
+                _ => false,
+            };
+            if keeps_a_set {
+                return;
+            }
+            format!("changes the members with #{index}, which is no step of joint consensus")
         } else if changed_voters.len() > 1 {
             format!("changes {changed_voters} at once with #{index}")
         } else {

@@ -22,6 +22,7 @@ mod disks;
 mod elections;
 mod invariants;
 mod logs;
+mod majorities;
 mod node_model;
 mod resume;
 mod snapshots;

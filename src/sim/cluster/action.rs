@@ -5,6 +5,7 @@
 
 use super::event::{ArmedCrash, RequestId, Setting};
 use crate::raft::command::{Command, Serial};
+use crate::raft::ids::NodeSet;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::{Behaviour, MemberChange, RuleName};
 use crate::raft::transport::{MessageKind, MessageNumber};
@@ -183,6 +184,8 @@ pub enum Request {
     Members(MemberChange),
     /// A batch of sets, deletes and gets that arrive together; each counts as a separate request.
     Together(Arc<[Request]>),
+    /// Make these servers the voters, by joint consensus.
+    Voters(NodeSet),
 }
 
 impl Request {
@@ -197,6 +200,7 @@ impl Request {
             | Self::Read { .. }
             | Self::Peek { .. }
             | Self::Members(_)
+            | Self::Voters(_)
             | Self::Together(_) => return None,
         })
     }
@@ -209,7 +213,16 @@ impl Request {
             | Self::Read { key }
             | Self::Peek { key } => Some(key),
             Self::Numbered { what: inner, .. } => inner.key(),
-            Self::Transfer { .. } | Self::Members(_) | Self::Together(_) => None,
+            Self::Transfer { .. } | Self::Members(_) | Self::Voters(_) | Self::Together(_) => None,
+        }
+    }
+
+    /// The servers that a membership change names, which may be new ones.
+    pub(crate) fn named_members(&self) -> NodeSet {
+        match self {
+            Self::Members(change) => NodeSet::from_iter([change.node]),
+            Self::Voters(voters) => *voters,
+            _ => NodeSet::EMPTY,
         }
     }
 

@@ -13,7 +13,7 @@ use super::tick::{Load, TickPhase};
 use super::trace::{EventRecorder, Trace, TraceHash};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Tick};
 use crate::raft::log::{Config, Members};
-use crate::raft::node::{Behaviour, Effects, MemberChange, RaftNode, Role, RuleName, Rules};
+use crate::raft::node::{Behaviour, Effects, RaftNode, Role, RuleName, Rules};
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::server::server::replay;
 use crate::raft::state::Store;
@@ -154,29 +154,40 @@ impl Cluster {
         request: &Request,
         buffer: &mut EventBuffer,
     ) {
-        if let Request::Members(MemberChange { node, .. }) = request {
-            self.has_changed_members = true;
-            if !self.members.nodes().contains(*node) {
-                self.start_server(*node, buffer);
-            }
-        }
-        let first_id = RequestId(self.last_request.0 + 1);
-        self.last_request.0 += request.count();
         let receiver = match target {
             RequestTarget::Node(node) => Some(node),
             RequestTarget::Leader => self.leader(),
         };
+        let is_change = matches!(request, Request::Members(_) | Request::Voters(_));
+        if is_change && !self.will_refuse_voters(receiver, request) {
+            self.has_changed_members = true;
+            for node in request.named_members().difference(self.members.nodes()).iter() {
+                self.start_server(node, buffer);
+            }
+        }
+        let first_id = RequestId(self.last_request.0 + 1);
+        self.last_request.0 += request.count();
         let Some(receiver) = receiver else {
             self.refuse_without_leader(first_id, request, buffer);
             return;
         };
-        if let Request::Members(change) = request {
-            self.change_members(receiver, first_id, *change, buffer);
+        if is_change {
+            self.change_members(receiver, first_id, request, buffer);
         } else {
             self.with_member(receiver, Cause::Request(first_id), buffer, |member, env, effects| {
                 member.receive_request(first_id, request, env, effects);
             });
         }
+    }
+
+    /// Whether this is a change of the voters that will be refused at once, and so must start no server. A paused server
+    /// decides only when it resumes.
+    fn will_refuse_voters(&self, receiver: Option<NodeId>, request: &Request) -> bool {
+        let Request::Voters(voters) = request else { return false };
+        let Some(member) = receiver.and_then(|node| self.members.get(node)) else { return true };
+        let Some(raft) = member.raft() else { return true };
+        self.used_name_in(request, raft.id()).is_some()
+            || (member.is_awake() && raft.check_change_of_voters(*voters).is_err())
     }
 
     /// Refuses each request of a batch, because there is no leader to send it to.

@@ -213,6 +213,7 @@ impl SimMember {
         self.with_host(env, effects, |server, effects, host| match *request {
             Request::Transfer { to } => server.transfer(id, to, effects, host),
             Request::Read { ref key } => server.read(id, key, effects, host),
+            Request::Voters(voters) => server.change_voters(id, voters, effects, host),
             Request::Members(change) => {
                 let addresses = host.env.network.addresses.as_ref();
                 let address = addresses.and_then(|addresses| addresses.get(&change.node)).cloned();

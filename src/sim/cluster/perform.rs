@@ -9,6 +9,7 @@ use super::event::{Cause, CrashKind, Fact, Loss, Setting};
 use super::member::{MemberEnv, SimMember};
 use super::step::{NoEffect, Step, StepError, StepOutcome};
 use super::tick::Load;
+use crate::raft::ids::NodeSet;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::{ChangeKind, Effects, MemberChange, RaftNode, RuleName};
 use crate::raft::transport::MessageNumber;
@@ -66,8 +67,13 @@ impl Cluster {
         Ok(StepOutcome::Done)
     }
 
-    /// Checks that a membership change names an existing server, or the next new one.
+    /// Checks that a membership change names an existing server, or the next new ones.
     fn check_member_change(&self, request: &Request) -> Result<(), StepError> {
+        if let Request::Voters(voters) = request {
+            let all = self.members.nodes().union(*voters);
+            let after_gap = all.difference(NodeSet::first(all.len() as u64)).iter().next();
+            return after_gap.map_or(Ok(()), |node| Err(StepError::NoSuchNode(node)));
+        }
         let Request::Members(MemberChange { node, what: kind }) = request else {
             return Ok(());
         };

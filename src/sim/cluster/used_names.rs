@@ -20,21 +20,34 @@ impl Cluster {
         &mut self,
         receiver: NodeId,
         id: RequestId,
-        change: MemberChange,
+        request: &Request,
         buffer: &mut EventBuffer,
     ) {
-        let is_refused = change.what != ChangeKind::Remove && self.is_used_name(change.node);
-        let request = Request::Members(change);
+        let used_name = self.used_name_in(request, receiver);
         self.with_member(receiver, Cause::Request(id), buffer, |member, env, effects| {
-            if is_refused && member.is_up() {
-                env.recorder.record(Fact::Asked { request: id, what: request });
-                let denial = ChangeDenial::UsedName { node: change.node };
+            if let Some(node) = used_name
+                && member.is_up()
+            {
+                env.recorder.record(Fact::Asked { request: id, what: request.clone() });
+                let denial = ChangeDenial::UsedName { node };
                 env.answer(id, Outcome::Refused(Refusal::Members(denial)));
             } else {
-                member.receive_request(id, &request, env, effects);
+                member.receive_request(id, request, env, effects);
             }
         });
         self.update_removed(receiver);
+    }
+
+    /// A server that this change would bring back, although its name must not be used again.
+    pub(super) fn used_name_in(&self, change: &Request, receiver: NodeId) -> Option<NodeId> {
+        let joining = match change {
+            Request::Members(MemberChange { what: ChangeKind::Remove, .. }) => return None,
+            Request::Voters(voters) => {
+                voters.difference(self.view().node(receiver)?.members().all())
+            }
+            _ => change.named_members(),
+        };
+        joining.iter().find(|node| self.is_used_name(*node))
     }
 
     /// Updates `removed`, in case this server has just appended an entry that removes a server.

@@ -134,7 +134,7 @@ fields! { node =>
     /// The length of its election timeout, in ticks.
     Timeout = "timeout", Number(node.election_timer().map_or(0, |timer| timer.drawn));
     /// Who has a vote, by its log.
-    Voters = "voters", Nodes(node.members().voters);
+    Voters = "voters", Nodes(node.members().old_voters());
     /// Who copies the log without a vote, by its log.
     Learners = "learners", Nodes(node.members().learners);
 }

@@ -7,7 +7,7 @@ use super::lesson;
 use super::names::Name;
 use crate::raft::ids::NodeId;
 use crate::raft::node::Rules;
-use crate::sim::cluster::action::{Action, Request};
+use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::Setup;
 use crate::sim::exam::preset_warning;
 use std::fmt;
@@ -272,11 +272,11 @@ impl Instruction {
         }
     }
 
-    /// The server whose membership it changes, which may be a new one.
+    /// The server whose membership it changes, which may be a new one; of several, the last.
     pub fn named_server(&self) -> Option<NodeId> {
         match self {
-            Self::Act { action: Action::Submit(_, Request::Members(change)), .. } => {
-                Some(change.node)
+            Self::Act { action: Action::Submit(_, request), .. } => {
+                request.named_members().iter().last()
             }
             Self::Solve(solution) => solution.named_server(),
             _ => None,

@@ -64,6 +64,9 @@ fn change_denial_text(why: ChangeDenial, leader: &str) -> String {
         ChangeDenial::OwnTerm { term } => {
             format!("{leader} had not committed an entry from term {term}")
         }
+        ChangeDenial::Joint => format!("{leader} was still in C_old,new"),
+        ChangeDenial::SameVoters => "these servers were already the voters".to_owned(),
+        ChangeDenial::NoVoters => "no voter would have been left".to_owned(),
         ChangeDenial::IsMember { node } => format!("{node} was already a member"),
         ChangeDenial::HasVote { node } => format!("{node} was already a voter"),
         ChangeDenial::NoMember { node } => format!("{node} was not a member"),

@@ -52,6 +52,7 @@ fn events_with_expected_lines() -> Vec<(ClusterEvent, &'static str, &'static str
     let node = |cause, event| stamped(Some(NodeId(3)), cause, Fact::Node(event));
     let log_behind = VoteDenial::LogBehind { mine: at(5, 3), theirs: at(7, 2) };
     let counted = CommitCause::Counted {
+        joint: granary::node::event::IfJoint(None),
         term: Term(4),
         current: Term(4),
         holders: set(&[1, 2, 3]),

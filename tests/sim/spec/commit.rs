@@ -29,7 +29,7 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
         s.memory.last_index()
     );
     match by {
-        CommitCause::Counted { term, current, holders, needed } => {
+        CommitCause::Counted { term, current, holders, needed, .. } => {
             let there = s.memory.term_at(to).unwrap_or_default();
             demand!(
                 s.role == Role::Leader && there == term.0 && current.0 == s.term(),
@@ -84,7 +84,7 @@ pub fn hold_commit(
     is_same_set(s, holders, &s.holders(index))?;
     let is_held = s.is_majority(holders.len());
     let is_true = match why {
-        CommitHold::Minority { needed } => !is_held && s.is_least_majority(needed),
+        CommitHold::Minority { needed, .. } => !is_held && s.is_least_majority(needed),
         CommitHold::OldTerm { current } => is_held && there < s.term() && current.0 == s.term(),
         other => panic!("the second Raft does not know {other:?}"),
     };

@@ -47,7 +47,7 @@ pub fn timed_out(s: &mut Server, why: CampaignCause, by_hand: bool) -> Verdict {
         s.settle();
         return Ok(());
     }
-    if let CampaignCause::Prevote { votes, needed } = why {
+    if let CampaignCause::Prevote { votes, needed, .. } = why {
         demand!(
             s.role == Role::PreCandidate && s.is_least_majority(needed) && s.votes.len() >= needed,
             "s{} campaigns, but too few would vote for it",
@@ -320,7 +320,7 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
                 leader.0
             );
         }
-        StepDown::NoQuorum { heard, needed } => prevote::loses_quorum(s, heard, needed)?,
+        StepDown::NoQuorum { heard, needed, .. } => prevote::loses_quorum(s, heard, needed)?,
         StepDown::Removed => members::retires(s)?,
         other => panic!("the second Raft does not know {other:?}"),
     }

@@ -322,7 +322,7 @@ impl Spec {
             | Event::Follows { .. }
             | Event::TermAdopted { .. }
             | Event::SteppedDown { .. } => of_elections(s, event, cause),
-            Event::Appended { first, last, term, noop } => {
+            Event::Appended { first, last, term, noop, .. } => {
                 self.appended(node, [first.0, last.0], (term.0, *noop), cause)
             }
             Event::Taken { .. }
@@ -338,7 +338,7 @@ impl Spec {
             | Event::Retried { .. }
             | Event::WindowFull { .. }
             | Event::Heartbeat { .. } => of_leaders(s, event, cause),
-            Event::Configured { why, voters, learners } => {
+            Event::Configured { why, voters, learners, .. } => {
                 members::configured(s, *why, [*voters, *learners])
             }
             Event::StrangerIgnored { from } => {

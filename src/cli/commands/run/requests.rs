@@ -82,6 +82,10 @@ fn describe_request(request: &Request) -> (&'static str, Pairs) {
             fields.push(("member", node.to_string().into()));
             kind.into()
         }
+        Request::Voters(voters) => {
+            fields.push(("voters", serde_json::json!(voters)));
+            "members"
+        }
         Request::Read { key } | Request::Peek { key } => {
             describe_key(key, &mut fields);
             if matches!(request, Request::Read { .. }) { "read" } else { "peek" }

@@ -122,11 +122,15 @@ fn describe_entry(entry: &Entry<'_>) -> Description {
 
 /// Like [`describe_command`], for a configuration.
 fn describe_members(members: Members, fields: &mut Pairs) -> (&'static str, String) {
-    let Members { voters, learners } = members;
+    let Members { learners, joint, .. } = members;
+    let voters = members.old_voters();
     fields.extend([("voters", json!(voters)), ("learners", json!(learners))]);
+    fields.extend(joint.map(|joint| ("new_voters", json!(joint.new))));
+    let new_text =
+        joint.map_or_else(String::new, |joint| format!(", new voters {}", nodes(joint.new)));
     let learners_text =
         if learners.is_empty() { String::new() } else { format!(", learners {}", nodes(learners)) };
-    ("members", format!(", voters {}{learners_text}", nodes(voters)))
+    ("members", format!(", voters {}{new_text}{learners_text}", nodes(voters)))
 }
 
 /// Returns a command's kind and text, and adds its key and value to `fields`.

@@ -33,7 +33,7 @@ records! {
     struct RecordLine {
         at: u64, length: u64, kind: &'static str,
         #[serde(flatten, serialize_with = "serialize_pairs")]
-        fields as "[own_offset, synced, salt], [index], [term], [vote], [key], [value], [voters, learners], [bytes, crc]": Pairs,
+        fields as "[own_offset, synced, salt], [index], [term], [vote], [key], [value], [voters, learners], [new_voters], [bytes, crc]": Pairs,
         flaw: Option<String>,
     }
 

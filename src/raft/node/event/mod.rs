@@ -8,6 +8,7 @@
 //! The code that makes a decision also emits its event, so a reason is never guessed afterwards. One event can cover a
 //! range of entries. The reason types are in `reasons`.
 
+mod joint;
 #[doc(hidden)]
 pub mod reasons;
 mod sentences;
@@ -20,6 +21,7 @@ pub use super::rules::prevote::LeaderContact;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::transport::MessageKind;
+pub use joint::{IfJoint, JointCount, JointStep, SetCount};
 pub use reasons::{
     AckIgnoreReason, AppendDenial, CampaignCause, CampaignDenial, ChangeDenial, CommitCause,
     CommitHold, Implausible, MembersCause, PrevoteDenial, PrevoteIgnoreReason, ReadHold,
@@ -116,6 +118,9 @@ pub enum Event {
         /// The number of voters.
         #[serde(skip)]
         members: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A candidate heard a refusal.
     VoteWithheld { from: NodeId, term: Term },
@@ -136,6 +141,9 @@ pub enum Event {
         /// The number of voters.
         #[serde(skip)]
         members: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A server learned who leads its term.
     Follows { leader: NodeId, term: Term },
@@ -166,6 +174,8 @@ pub enum Event {
         /// A no-op at the start of the term, or a client's command.
         #[serde(skip)]
         noop: bool,
+        #[serde(skip)]
+        joint: IfJoint<JointStep>,
     },
     /// A follower put its leader's entries in its log.
     Taken { first: Index, last: Index, from: NodeId },
@@ -320,6 +330,9 @@ pub enum Event {
         /// The number of voters.
         #[serde(skip)]
         members: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A server learned that another would not vote for it.
     PrevoteWithheld {
@@ -357,6 +370,9 @@ pub enum Event {
         answered: NodeSet,
         /// How many make a majority, with the leader.
         needed: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A server took a snapshot, and deleted the entries that it covers.
     Compacted {
@@ -400,8 +416,11 @@ pub enum Event {
     Configured {
         #[serde(skip)]
         why: MembersCause,
+        /// In a joint configuration, the old voters.
         voters: NodeSet,
         learners: NodeSet,
+        #[serde(skip_serializing_if = "IfJoint::is_absent")]
+        new_voters: IfJoint<NodeSet>,
     },
     /// A server ignored a message from a server that it does not know as a voter: only with a rule off.
     StrangerIgnored {
@@ -444,6 +463,7 @@ impl Event {
             Self::VoteDenied { why, .. } => why.into(),
             Self::VoteIgnored { why, .. } => why.into(),
             Self::SteppedDown { why, .. } => why.into(),
+            Self::Appended { joint: IfJoint(Some(step)), .. } => step.into(),
             Self::Appended { noop: true, .. } => "noop",
             Self::Appended { noop: false, .. } => "command",
             Self::AppendRefused { why, .. } => why.into(),
@@ -530,6 +550,12 @@ impl Event {
             Self::VoteGranted { .. }
             | Self::VoteDenied { why: VoteDenial::LogBehind { .. }, .. } => R::CandidateUpToDate,
             Self::VoteDenied { .. } => R::OneVotePerTerm,
+            Self::VoteCounted { joint: IfJoint(Some(_)), .. }
+            | Self::PrevoteCounted { joint: IfJoint(Some(_)), .. }
+            | Self::Leader { joint: IfJoint(Some(_)), .. }
+            | Self::CommitHeld {
+                why: CommitHold::Minority { joint: IfJoint(Some(_)), .. }, ..
+            } => R::BothMajorities,
             Self::VoteCounted { .. }
             | Self::PrevoteCounted { .. }
             | Self::Leader { .. }
@@ -550,6 +576,9 @@ impl Event {
             Self::Configured { .. } => R::ConfigWhenAppended,
             Self::StrangerIgnored { .. } => R::AnyoneMayAsk,
             Self::SteppedDown { .. } => R::CandidateYields,
+            Self::Appended {
+                joint: IfJoint(Some(JointStep::End | JointStep::EarlyEnd)), ..
+            } => R::JointCommitsFirst,
             Self::Appended { noop: true, .. } => R::NewLeaderNoop,
             Self::Appended { noop: false, .. } => R::OnlyLeaderAppends,
             Self::Taken { .. } | Self::AppendRefused { .. } => R::EntriesFollowMatch,

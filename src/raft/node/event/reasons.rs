@@ -4,7 +4,8 @@
 
 mod elections;
 
-use super::words::{Wording, against, copies, nodes, place};
+use super::joint::{IfJoint, JointCount};
+use super::words::{Wording, against, copies, count, nodes, place};
 use crate::raft::ids::{Index, NodeId, NodeSet, TERM_LEAP_MAX, Term};
 use crate::raft::log::LogPosition;
 pub use elections::{
@@ -51,6 +52,12 @@ pub enum ChangeDenial {
     Silent { node: NodeId },
     /// The server was removed, and has lost its disk.
     UsedName { node: NodeId },
+    /// The leader's latest configuration is `C_old,new`. This also rules out a transfer of leadership.
+    Joint,
+    /// The named servers are the voters already.
+    SameVoters,
+    /// No server is named.
+    NoVoters,
 }
 
 impl ChangeDenial {
@@ -78,6 +85,13 @@ impl ChangeDenial {
             Self::UsedName { node } => {
                 format!("{node} was removed and has lost its disk, so it needs a new name")
             }
+            Self::Joint => {
+                "the leader's log has C_old,new, and that change must end first".to_owned()
+            }
+            Self::SameVoters => {
+                "these servers are already the voters in the leader's log".to_owned()
+            }
+            Self::NoVoters => "no voter would be left".to_owned(),
         }
     }
 }
@@ -209,6 +223,9 @@ pub enum CommitCause {
         holders: NodeSet,
         /// How many make a majority.
         needed: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// The leader sent its commit index, or a snapshot.
     Told { leader: NodeId },
@@ -220,10 +237,11 @@ impl CommitCause {
             Self::Counted { term, current, .. } if term != current => {
                 format!("#{index} is from term {term}, not from its own term {current}")
             }
-            Self::Counted { term, holders, needed, .. } => {
+            Self::Counted { term, holders, needed, joint, .. } => {
                 format!(
-                    "it counts {}, needs {needed}, and #{index} is from its own term {term}",
-                    copies(holders)
+                    "it counts {}, needs {}, and #{index} is from its own term {term}",
+                    counted_copies(holders, joint),
+                    joint.needs(needed)
                 )
             }
             Self::Told { leader } => {
@@ -231,6 +249,15 @@ impl CommitCause {
             }
         }
     }
+}
+
+/// `2 copies (s1 s2)`, or `2 copies (s1 s2: old 2 of 3, new 2 of 5)`.
+fn counted_copies(holders: NodeSet, joint: IfJoint<JointCount>) -> String {
+    if joint.is_absent() {
+        return copies(holders);
+    }
+    let copies = count(holders.len() as u64, "copy", "copies");
+    format!("{copies} ({}{})", nodes(holders), joint.suffix())
 }
 
 /// Why a leader cannot commit an entry yet.
@@ -243,6 +270,9 @@ pub enum CommitHold {
     Minority {
         /// How many make a majority.
         needed: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A majority holds the entry, but the entry is from an earlier term (§5.4.2).
     OldTerm {
@@ -254,8 +284,12 @@ pub enum CommitHold {
 impl CommitHold {
     pub(super) fn clause(self, index: Index, term: Term, holders: NodeSet) -> String {
         match self {
-            Self::Minority { needed } => {
-                format!("it counts {} of #{index} and needs {needed}", copies(holders))
+            Self::Minority { needed, joint } => {
+                format!(
+                    "it counts {} of #{index} and needs {}",
+                    counted_copies(holders, joint),
+                    joint.needs(needed)
+                )
             }
             Self::OldTerm { current } => format!(
                 "it counts a majority ({}), but #{index} is from term {term}, not from term {current}",

@@ -4,10 +4,12 @@ use super::words::{
     Sentence, Wording, against, compared_as, count, entries, nodes, read_proof_clause, sentence,
     up_to,
 };
-use super::{AckIgnoreReason, CampaignDenial, Event, PrevoteIgnoreReason, VoteIgnoreReason};
+use super::{
+    AckIgnoreReason, CampaignDenial, Event, IfJoint, JointStep, PrevoteIgnoreReason,
+    VoteIgnoreReason,
+};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
-use crate::raft::node::quorum::Quorum;
 
 impl Event {
     /// Says what the node did, and why. Claims about other servers go no further than what this node knows.
@@ -67,9 +69,7 @@ impl Event {
                 brief: format!("refuse{s} {to}"),
                 because: why.clause(to, term, wording),
             },
-            Self::VoteCounted { from, term, votes, needed, .. }
-                if Quorum::of_size(needed).is_exceeded_by(votes.len()) =>
-            {
+            Self::VoteCounted { from, term, votes, needed, .. } if votes.len() > needed => {
                 sentence(
                     format!("get{s} a late vote"),
                     format!(
@@ -79,18 +79,17 @@ impl Event {
                 )
                 .and(&format!("from {from}"))
             }
-            Self::VoteCounted { votes, needed, term, members, from }
-                if votes.len() == 1 && from == me =>
-            {
+            Self::VoteCounted { votes, needed, term, members, from, joint } => {
+                let needs = joint.needs(needed);
                 sentence(
-                    format!("{has} 1 of {members} votes"),
-                    format!("it has only its own vote in term {term}, and needs {needed}"),
+                    format!("{has} {}", joint.with_noun(votes.len(), members, "votes")),
+                    if votes.len() == 1 && from == me {
+                        format!("it has only its own vote in term {term}, and needs {needs}")
+                    } else {
+                        format!("{} voted for it in term {term}; it needs {needs}", nodes(votes))
+                    },
                 )
             }
-            Self::VoteCounted { votes, needed, term, members, .. } => sentence(
-                format!("{has} {} of {members} votes", votes.len()),
-                format!("{} voted for it in term {term}; it needs {needed}", nodes(votes)),
-            ),
             // Describe only this reply. It may answer an old request, and the same voter may have granted the current
             // one.
             Self::VoteWithheld { from, term } => sentence(
@@ -102,13 +101,20 @@ impl Event {
                 sentence(format!("{verb} the vote reply"), why.clause(from, term, wording))
                     .and(&format!("from {from}"))
             }
-            Self::Leader { term, votes, needed, members, .. } => sentence(
+            Self::Leader { term, votes, needed, members, joint, .. } => sentence(
                 wording.of("becomes leader", "become leaders"),
-                format!(
-                    "it has {} of {members} votes ({}), and needed {needed}",
-                    votes.len(),
-                    nodes(votes)
-                ),
+                match joint.0 {
+                    None => format!(
+                        "it has {} of {members} votes ({}), and needed {needed}",
+                        votes.len(),
+                        nodes(votes)
+                    ),
+                    Some(counts) => format!(
+                        "it has the votes of {} ({counts}), and needed {}",
+                        nodes(votes),
+                        joint.needs(needed)
+                    ),
+                },
             )
             .and(&format!("of term {term}")),
             Self::Follows { leader, term } => sentence(
@@ -135,12 +141,21 @@ impl Event {
                     }
                 }
             }
-            Self::Appended { first, last, term, noop: true } => sentence(
+            Self::Appended { first, last, term, joint: IfJoint(Some(step)), .. } => {
+                let (name, because) = match step {
+                    JointStep::Begin => ("C_old,new", "a client asked for other voters"),
+                    JointStep::End => ("C_new", "C_old,new is committed"),
+                    JointStep::EarlyEnd => ("C_new", "its log has C_old,new"),
+                };
+                sentence(format!("append{s} {}, {name}", wording.entries(first, last)), because)
+                    .and(&format!("of term {term}"))
+            }
+            Self::Appended { first, last, term, noop: true, .. } => sentence(
                 format!("append{s} {}, a no-op", wording.entries(first, last)),
                 "a new leader needs an entry from its own term to commit older ones",
             )
             .and(&format!("of term {term}")),
-            Self::Appended { first, last, term, noop: false } => sentence(
+            Self::Appended { first, last, term, noop: false, .. } => sentence(
                 format!("append{s} {}", wording.entries(first, last)),
                 "a client asked for it",
             )
@@ -272,14 +287,20 @@ impl Event {
             Self::PrevoteDenied { to, term, why } => {
                 sentence(format!("would not vote for {to}"), why.clause(me, to, term, wording))
             }
-            Self::PrevoteCounted { votes, needed, term, members, .. } => sentence(
-                format!("{has} {} of {members} pre-votes", votes.len()),
-                if votes.iter().eq([me]) {
-                    format!("it has only its own pre-vote for term {term}, and needs {needed}")
-                } else {
-                    format!("{} would vote for it in term {term}; it needs {needed}", nodes(votes))
-                },
-            ),
+            Self::PrevoteCounted { votes, needed, term, members, joint, .. } => {
+                let needs = joint.needs(needed);
+                sentence(
+                    format!("{has} {}", joint.with_noun(votes.len(), members, "pre-votes")),
+                    if votes.iter().eq([me]) {
+                        format!("it has only its own pre-vote for term {term}, and needs {needs}")
+                    } else {
+                        format!(
+                            "{} would vote for it in term {term}; it needs {needs}",
+                            nodes(votes)
+                        )
+                    },
+                )
+            }
             Self::PrevoteWithheld { from, term } => sentence(
                 format!("get{s} a refusal from {from}"),
                 format!("{from}'s reply grants no pre-vote for term {term}"),
@@ -292,20 +313,19 @@ impl Event {
                 sentence(format!("ignore{s} {from}'s vote request"), contact.clause(me, wording))
             }
             Self::ReadWaits { why } => sentence("cannot answer the read yet", why.clause()),
-            Self::Configured { why, voters, learners } => {
+            Self::Configured { why, voters, learners, new_voters } => {
                 let with_learners = match learners.len() {
                     0 => String::new(),
                     1 => format!(" with {} as a learner", nodes(learners)),
                     _ => format!(" with {} as learners", nodes(learners)),
                 };
-                sentence(
-                    format!(
-                        "now count{s} {} as {}{with_learners}",
-                        nodes(voters),
-                        if voters.len() == 1 { "the only voter" } else { "the voters" }
-                    ),
-                    why.clause(wording),
-                )
+                let old = nodes(voters);
+                let voters = match new_voters.0 {
+                    Some(new) => format!("{old} as the old voters and {} as the new", nodes(new)),
+                    None if voters.len() == 1 => format!("{old} as the only voter"),
+                    None => format!("{old} as the voters"),
+                };
+                sentence(format!("now count{s} {voters}{with_learners}"), why.clause(wording))
             }
             Self::StrangerIgnored { from } => sentence(
                 format!("ignore{s} a message"),

@@ -1,9 +1,9 @@
 //! Rules for committing, applying and answering clients (§5.3, §5.4.2, §8), as pure functions.
 
 use super::{RuleName, Rules};
-use crate::raft::ids::{Index, NodeSet, Term};
+use crate::raft::ids::{Index, Term};
+use crate::raft::node::Tally;
 use crate::raft::node::event::CommitHold;
-use crate::raft::node::quorum::Quorum;
 use crate::raft::node::role::Role;
 use std::cmp::Ordering;
 
@@ -14,16 +14,16 @@ pub struct CountFacts {
     pub entry_term: Term,
     /// The leader's term.
     pub current: Term,
-    /// The servers that have it on disk.
-    pub holders: NodeSet,
-    /// How many make a quorum.
-    pub needed: usize,
+    /// The voters that have it on disk.
+    pub copies: Tally,
 }
 
 /// Whether a leader may commit an entry, and all before it, by counting copies (`commit-own-term-only`).
+#[inline(always)]
 pub fn commit_by_counting(rules: Rules, facts: CountFacts) -> Result<(), CommitHold> {
-    if !Quorum::of_size(facts.needed).is_met_by(facts.holders.len()) {
-        return Err(CommitHold::Minority { needed: facts.needed });
+    let copies = facts.copies;
+    if !copies.is_enough() {
+        return Err(CommitHold::Minority { needed: copies.needed(), joint: copies.joint() });
     }
     if facts.entry_term != facts.current && rules.is_on(RuleName::CommitOwnTermOnly) {
         return Err(CommitHold::OldTerm { current: facts.current });

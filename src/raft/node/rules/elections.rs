@@ -3,7 +3,7 @@
 use super::{RuleName, Rules};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
-use crate::raft::log::{HardState, LogPosition, Members};
+use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::{VoteDenial, VoteIgnoreReason};
 use crate::raft::node::role::Role;
 use crate::raft::rng::SeededRng;
@@ -132,8 +132,8 @@ pub(crate) fn is_up_to_date(rules: Rules, candidate: LogPosition, voter: LogPosi
 
 /// The size of a quorum: a majority (`majority`) of all voters, up or down (`alive-or-not`). `recent_peers` returns how
 /// many other servers the node has heard from lately.
-pub fn quorum(rules: Rules, members: Members, recent_peers: impl FnOnce() -> usize) -> usize {
-    let mut voter_count = members.voters.len();
+pub fn quorum(rules: Rules, voters: NodeSet, recent_peers: impl FnOnce() -> usize) -> usize {
+    let mut voter_count = voters.len();
     if !rules.is_on(RuleName::AliveOrNot) {
         // Only the servers that seem to be up: the recent peers, and the node itself.
         voter_count = voter_count.min(recent_peers() + 1);

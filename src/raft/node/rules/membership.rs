@@ -1,8 +1,8 @@
-//! Rules for membership changes (diss. 4), as pure functions.
+//! Rules for membership changes (§6, diss. 4), as pure functions.
 
 use super::{RuleName, Rules};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::Members;
+use crate::raft::log::{Joint, Members};
 use crate::raft::node::event::{CampaignDenial, ChangeDenial};
 
 /// What a leader knows when it is asked to change the members.
@@ -27,6 +27,18 @@ pub fn may_change(rules: Rules, facts: ChangeFacts) -> Result<(), ChangeDenial> 
         return Err(ChangeDenial::OwnTerm { term: facts.current });
     }
     Ok(())
+}
+
+/// Whether a leader whose latest configuration is `C_old,new` appends `C_new` now (`joint-commits-first`,
+/// `own-term-commit-before-change`).
+pub fn may_leave_joint(rules: Rules, facts: ChangeFacts) -> bool {
+    (facts.pending.is_none() || !rules.is_on(RuleName::JointCommitsFirst))
+        && (facts.committed == facts.current || !rules.is_on(RuleName::OwnTermCommitBeforeChange))
+}
+
+/// The two sets that each need a majority of their own, if the configuration is joint (`both-majorities`).
+pub fn separate_majorities(rules: Rules, members: Members) -> Option<Joint> {
+    members.joint.filter(|_| rules.is_on(RuleName::BothMajorities))
 }
 
 /// The configuration that a server uses: the latest in its log, committed or not (`config-when-appended`).

@@ -151,6 +151,10 @@ table! {
     AnyoneMayAsk("anyone-may-ask", "A server answers servers it does not know", "diss. 4.1", "L1", "the sender need not be one of its members"),
     /// A removed server may win elections until it knows that its removal is committed.
     RemovedUntilCommitted("removed-until-committed", "A server may lead until its removal commits", "diss. 4.2.2", "L1", "its removal is not committed"),
+    /// Under `C_old,new`, every decision needs a majority of the old voters and a majority of the new.
+    BothMajorities("both-majorities", "C_old,new needs a majority of each set", "§6", "commit-quorum", "that is not a majority of both the old and the new voters"),
+    /// A leader appends `C_new` only once `C_old,new` is committed.
+    JointCommitsFirst("joint-commits-first", "C_new waits until C_old,new is committed", "§6", "quorums-overlap", "it does not know C_old,new to be committed"),
 }
 
 const _: () = assert!(

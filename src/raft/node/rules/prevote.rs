@@ -4,8 +4,8 @@ use super::elections::is_up_to_date;
 use super::{RuleName, Rules};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::LogPosition;
+use crate::raft::node::Tally;
 use crate::raft::node::event::PrevoteDenial;
-use crate::raft::node::quorum::Quorum;
 use serde::Serialize;
 
 /// A node's last contact with its leader.
@@ -59,8 +59,8 @@ pub fn ignores_requests(rules: Rules) -> bool {
     rules.is_on(RuleName::LeaderStickiness)
 }
 
-/// Whether a leader keeps leading (`quorum-keeps-leading`). `heard_count` counts the leader and the voters that have
+/// Whether a leader keeps leading (`quorum-keeps-leading`). `replies` counts the leader and the voters that have
 /// replied lately.
-pub fn leads_on(rules: Rules, heard_count: usize, needed: usize) -> bool {
-    Quorum::of_size(needed).is_met_by(heard_count) || !rules.is_on(RuleName::QuorumKeepsLeading)
+pub fn leads_on(rules: Rules, replies: Tally) -> bool {
+    replies.is_enough() || !rules.is_on(RuleName::QuorumKeepsLeading)
 }

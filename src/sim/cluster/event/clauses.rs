@@ -69,6 +69,7 @@ pub(crate) fn request_with(request: &Request, escape: &dyn Fn(&[u8]) -> String) 
         Request::Members(MemberChange { what: kind, node }) => {
             format!("{} {node}", <&str>::from(kind))
         }
+        Request::Voters(voters) => format!("members {}", voters.listed()),
         Request::Together(batch) => {
             let parts: Vec<_> = batch.iter().map(|inner| request_with(inner, escape)).collect();
             parts.join(", ")
@@ -89,6 +90,7 @@ pub(crate) fn asked_to_with(request: &Request, escape: &dyn Fn(&[u8]) -> String)
         }
         Request::Delete { key } => format!("delete {}", escape(key)),
         Request::Members(change) => member_change(*change),
+        Request::Voters(voters) => format!("change the voters to {}", voters.listed()),
         _ => request_with(request, escape),
     }
 }

@@ -59,6 +59,7 @@ impl ToFields for Request {
             Self::Members(MemberChange { what: kind, node }) => {
                 vec![("verb", <&str>::from(kind).into()), ("member", json!(node))]
             }
+            Self::Voters(voters) => vec![("verb", "members".into()), ("voters", json!(voters))],
             Self::Numbered { serial, what: inner } => {
                 [inner.to_fields(), serial.to_fields()].concat()
             }
@@ -140,7 +141,11 @@ impl ToFields for Refusal {
             Self::Down => vec![("why", "down".into())],
             Self::NoVote(to) => vec![("why", "no-vote".into()), ("to", json!(to))],
             Self::Members(denial) => {
+                let why = ("why", <&str>::from(denial).into());
                 let detail = match denial {
+                    ChangeDenial::Joint | ChangeDenial::SameVoters | ChangeDenial::NoVoters => {
+                        return vec![why];
+                    }
                     ChangeDenial::Pending { index } => ("index", index.0.into()),
                     ChangeDenial::OwnTerm { term } => ("term", term.0.into()),
                     ChangeDenial::IsMember { node }
@@ -151,7 +156,7 @@ impl ToFields for Refusal {
                     | ChangeDenial::UsedName { node }
                     | ChangeDenial::LastVoter { node } => ("member", json!(node)),
                 };
-                vec![("why", <&str>::from(denial).into()), detail]
+                vec![why, detail]
             }
             Self::NoLeader => vec![("why", "no-leader".into())],
         }

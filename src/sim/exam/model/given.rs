@@ -190,7 +190,7 @@ impl Logs {
 
     /// The voters that a server reaches in both directions, including itself.
     pub(crate) fn reached(&self, server: NodeId, rules: Rules) -> Tally {
-        let members = Members { voters: self.servers().collect(), learners: NodeSet::EMPTY };
+        let members = Members::new(self.servers().collect(), NodeSet::EMPTY);
         let is_running = self.log(server).outage.is_none();
         let reached = if is_running { self.reached_by(server) } else { NodeSet::EMPTY };
         Tally::for_members(server, members, rules).of(reached)

@@ -3,6 +3,7 @@
 use super::Circumstances;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::Joint;
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, Members, Payload, RaftLog};
@@ -122,9 +123,15 @@ fn describe_payload(
     describe_command: impl Fn(Command<'_>) -> String,
 ) -> Result<String, DecodeError> {
     let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
-    if let Some(Members { voters, learners }) = members_of(bytes) {
+    if let Some(Members { voters, learners, joint }) = members_of(bytes) {
+        let voters = match joint {
+            Some(Joint { old, new }) => {
+                format!("C_old,new: old {}, new {}", old.listed(), new.listed())
+            }
+            None => format!("members {}", voters.listed()),
+        };
         let separator = if learners.is_empty() { "" } else { ", learners " };
-        return Ok(format!("members {}{separator}{}", voters.listed(), learners.listed()));
+        return Ok(format!("{voters}{separator}{}", learners.listed()));
     }
     decode_command(bytes).map(describe_command)
 }
@@ -155,6 +162,7 @@ pub(crate) fn request_as_noun(request: &Request, display: &dyn Fn(&[u8]) -> Stri
             ChangeKind::Promote => format!("the request to promote {node}"),
             ChangeKind::Remove => format!("the request to remove {node}"),
         },
+        Request::Voters(_) => "the request to change the voters".to_owned(),
         Request::Together(_) => request_with(request, display),
     }
 }

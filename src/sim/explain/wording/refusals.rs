@@ -77,6 +77,7 @@ pub(super) fn short_reason(
             Refusal::Members(ChangeDenial::Pending { index }) => {
                 partial(format!("it has not committed #{index}"))
             }
+            Refusal::Members(ChangeDenial::Joint) => partial("it is still in C_old,new"),
             Refusal::Members(ChangeDenial::OwnTerm { term }) => {
                 partial(format!("it has no commit in term {term}"))
             }

@@ -3,13 +3,13 @@
 use super::arguments::{AS_NAME, Argument, NODE, NODES, action_form, spaced, syntax};
 use super::{Form, Syntax, Verb, verb};
 use crate::raft::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NODES_MAX, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::sim::cluster::action::{Action, NetworkAction, NodeAction, Request, RequestTarget};
 use crate::sim::exam::GivenCommand;
 use crate::sim::play::names::{node_word, number_after};
 use crate::sim::play::parse::cursor::Cursor;
-use crate::sim::play::parse::expected::Expected;
+use crate::sim::play::parse::expected::{Expected, Vocabulary};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::print::{quoted, value_text, value_text_quoted_if};
 use crate::sim::play::statement::{COMPARED_MAX, COUNT_MAX, Instruction};
@@ -64,6 +64,14 @@ pub(super) const VERBS: &[Verb] = &[
                 action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Remove, node })),
                 name,
             }))),
+    verb("members", &["members s1 s2 .. [at s1] [as NAME]"],
+        "Asks the leader to make these servers the voters, by joint consensus; starts those that are new.",
+        "elect s1; settle; members s1 s2 s6 s7 as change; settle; expect change = ok; expect s7 voters={s1 s2 s6 s7}",
+        Form::Action(syntax!(
+            |voters: NEW_VOTERS, target: AT_TARGET, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Voters(voters)),
+                name,
+            }))),
     verb("address", &["address s6 \"HOST:PORT\""],
         "Puts an address into the entry that will add a server, as server processes do.",
         "elect s1; settle; address s6 \"db6:7006\"; learner s6",
@@ -108,6 +116,54 @@ const TARGET: Argument<RequestTarget> = Argument {
         RequestTarget::Node(node) => spaced(node),
     },
 };
+
+/// `[at s1]`: the node to ask, by default the leader.
+const AT_TARGET: Argument<RequestTarget> = Argument {
+    read: |cursor| {
+        if cursor.take_word("at") { (TARGET.read)(cursor) } else { Ok(RequestTarget::Leader) }
+    },
+    write: |target| match target {
+        RequestTarget::Leader => String::new(),
+        RequestTarget::Node(node) => format!(" at {node}"),
+    },
+};
+
+const NEW_VOTERS: Argument<NodeSet> =
+    Argument { read: need_new_voters, write: |voters| spaced(voters.listed()) };
+
+/// Parses servers in any order. Those that do not exist yet must continue the numbering without a gap.
+fn need_new_voters(cursor: &mut Cursor<'_>) -> Result<NodeSet, ParseError> {
+    let start = cursor.position();
+    let has_brace = cursor.is_symbol(0, Symbol::OpenSet) && cursor.take_symbol(Symbol::OpenSet);
+    let mut voters = NodeSet::EMPTY;
+    loop {
+        cursor.add_expected(Expected::AnyOf(Vocabulary::NODE_OR_NEW));
+        let Some(node) = cursor.peek_word().and_then(node_word) else { break };
+        if node.0 > NODES_MAX {
+            return Err(ParseError::custom(
+                cursor.position(),
+                format!("a cluster has at most {NODES_MAX} servers"),
+            ));
+        }
+        if !voters.insert(node) {
+            return Err(ParseError::custom(cursor.position(), format!("`{node}` is named twice")));
+        }
+        cursor.advance();
+    }
+    if voters.is_empty() {
+        return Err(cursor.unexpected());
+    }
+    if has_brace {
+        cursor.need_symbol(Symbol::CloseSet)?;
+    }
+    let all = NodeSet::first(cursor.scope().nodes).union(voters);
+    if let Some(gap) = NodeSet::first(all.len() as u64).difference(all).iter().next() {
+        let message =
+            format!("new servers are numbered without gaps, and `{gap}` does not exist yet");
+        return Err(ParseError::custom(start, message));
+    }
+    Ok(voters)
+}
 
 fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let target = take_target(cursor)?;

@@ -109,7 +109,7 @@ impl Truth {
                 };
                 self.won.insert(node.0, (ids(votes), ids(voters)));
             }
-            Event::Configured { why, voters, learners } => {
+            Event::Configured { why, voters, learners, .. } => {
                 let now = ids(voters.union(learners));
                 let before = self.members.insert(node.0, now.clone()).unwrap_or_default();
                 if why == MembersCause::Appended {

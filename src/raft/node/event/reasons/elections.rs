@@ -3,6 +3,7 @@
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::words::{Wording, against, compared_as, nodes};
+use crate::raft::node::event::{IfJoint, JointCount};
 use crate::raft::node::rules::prevote::LeaderContact;
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -28,6 +29,9 @@ pub enum CampaignCause {
         votes: NodeSet,
         /// How many make a majority.
         needed: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
 }
 
@@ -44,8 +48,8 @@ impl CampaignCause {
             Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
             // Use the past tense: the request may have been delayed until after the transfer ended.
             Self::Transfer { from } => format!("{from} has told it to take over"),
-            Self::Prevote { votes, needed } => {
-                format!("{} would vote for it, and it needs {needed}", nodes(votes))
+            Self::Prevote { votes, needed, joint } => {
+                format!("{} would vote for it, and it needs {}", nodes(votes), joint.needs(needed))
             }
         }
     }
@@ -323,6 +327,9 @@ pub enum StepDown {
         heard: NodeSet,
         /// How many voters make a majority, including the leader.
         needed: usize,
+        /// The counts among the old and the new voters.
+        #[serde(flatten)]
+        joint: IfJoint<JointCount>,
     },
     /// A leader has committed its own removal.
     Removed,
@@ -335,14 +342,22 @@ impl StepDown {
                 format!("{from} sent a higher term: {}", against(term, mine))
             }
             Self::LeaderOfOwnTerm { leader } => format!("{leader} already leads term {term}"),
-            Self::NoQuorum { heard, needed } => {
+            Self::NoQuorum { heard, needed, joint } => {
                 // Others may have sent replies that were lost.
                 let replies = if heard.is_empty() {
                     "no other voter's reply arrived".to_owned()
                 } else {
                     format!("replies arrived only from {}", nodes(heard))
                 };
-                format!("{replies} within an election timeout, and a majority is {needed}")
+                match joint.0 {
+                    None => {
+                        format!("{replies} within an election timeout, and a majority is {needed}")
+                    }
+                    Some(counts) => format!(
+                        "{replies} within an election timeout, so it counts {counts}, and needs {}",
+                        joint.needs(needed)
+                    ),
+                }
             }
             Self::Removed => "it has committed its own removal".to_owned(),
         }

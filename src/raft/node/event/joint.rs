@@ -1,0 +1,111 @@
+//! The parts of events that exist only under joint consensus (§6).
+
+use serde::ser::SerializeMap;
+use serde::{Serialize, Serializer};
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use strum::IntoStaticStr;
+
+/// A field of an event that has a value only under joint consensus. Without one, it adds nothing to the hash of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(transparent)]
+pub struct IfJoint<T>(pub Option<T>);
+
+impl<T> IfJoint<T> {
+    pub(super) fn is_absent(&self) -> bool {
+        self.0.is_none()
+    }
+}
+
+impl<T: Hash> Hash for IfJoint<T> {
+    #[inline(always)]
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        if let Some(value) = &self.0 {
+            value.hash(hasher);
+        }
+    }
+}
+
+/// Which entry of a change by joint consensus a leader appends.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
+#[non_exhaustive]
+pub enum JointStep {
+    /// `C_old,new`, on a client's request.
+    #[strum(serialize = "joint")]
+    Begin,
+    /// `C_new`, because `C_old,new` is committed.
+    #[strum(serialize = "new-voters")]
+    End,
+    /// `C_new`, although the leader does not know `C_old,new` to be committed: only with a rule off.
+    #[strum(serialize = "new-voters")]
+    EarlyEnd,
+}
+
+/// A count within one set of voters. Single bytes keep events small.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct SetCount {
+    pub counted: u8,
+    /// The size of the set.
+    pub voters: u8,
+    /// How many make a majority.
+    pub needed: u8,
+}
+
+/// The counts within both sets of a joint configuration. Displays as `old 2 of 3, new 2 of 5`, or as `old 2/3, new 2/5`
+/// with `{:#}`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct JointCount {
+    pub old: SetCount,
+    pub new: SetCount,
+}
+
+impl IfJoint<JointCount> {
+    /// Words a count of `counted` among `voters`: `2 of 3 votes`, or `2 votes (old 2 of 3, new 2 of 5)`.
+    pub(crate) fn with_noun(self, counted: usize, voters: usize, plural: &str) -> String {
+        let Some(counts) = self.0 else {
+            return format!("{counted} of {voters} {plural}");
+        };
+        let noun = match plural.strip_suffix('s') {
+            Some("copie") if counted == 1 => "copy",
+            Some(singular) if counted == 1 => singular,
+            _ => plural,
+        };
+        format!("{counted} {noun} ({counts})")
+    }
+
+    /// `: old 2 of 3, new 2 of 5`, to follow a list of servers; empty unless joint.
+    pub(crate) fn suffix(self) -> String {
+        self.0.map_or_else(String::new, |counts| format!(": {counts}"))
+    }
+
+    /// What a decision needs: `3`, or `3 of the new voters` if only that set lacks its majority, or both majorities.
+    pub(crate) fn needs(self, needed: usize) -> String {
+        let Some(JointCount { old, new }) = self.0 else {
+            return needed.to_string();
+        };
+        match (old.counted < old.needed, new.counted < new.needed) {
+            (true, false) => format!("{} of the old voters", old.needed),
+            (false, true) => format!("{} of the new voters", new.needed),
+            _ => format!("{} of the old voters and {} of the new", old.needed, new.needed),
+        }
+    }
+}
+
+impl fmt::Display for JointCount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { old, new } = self;
+        let of = if f.alternate() { "/" } else { " of " };
+        write!(f, "old {}{of}{}, new {}{of}{}", old.counted, old.voters, new.counted, new.voters)
+    }
+}
+
+impl Serialize for JointCount {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut fields = serializer.serialize_map(None)?;
+        fields.serialize_entry("old_counted", &self.old.counted)?;
+        fields.serialize_entry("old_needed", &self.old.needed)?;
+        fields.serialize_entry("new_counted", &self.new.counted)?;
+        fields.serialize_entry("new_needed", &self.new.needed)?;
+        fields.end()
+    }
+}
