@@ -182,6 +182,34 @@ impl Tally {
         self.joint().with_noun(self.counted.len(), self.voters().len(), plural)
     }
 
+    /// `2 of 3 votes (s1 s2)`, or `2 votes (s1 s2: old 2 of 3, new 2 of 5)`.
+    pub(crate) fn with_names(self, plural: &str) -> String {
+        self.joint().with_names(self.counted, self.voters().len(), plural)
+    }
+
+    pub(crate) fn is_joint(self) -> bool {
+        self.second.is_some()
+    }
+
+    /// Under joint consensus, names the sets that lack their majority, as in `the new voters`.
+    pub(crate) fn lacking(self) -> Option<&'static str> {
+        self.joint().0?.lacking()
+    }
+
+    /// `2 more votes`, or under joint consensus `2 more votes among the new voters`.
+    pub(crate) fn more(self, singular: &str, plural: &str) -> String {
+        let number = self.missing();
+        let more = format!("{number} more {}", if number == 1 { singular } else { plural });
+        match self.halves().map(|[old, new]| (old.missing(), new.missing())) {
+            None => more,
+            Some((_, 0)) => format!("{more} among the old voters"),
+            Some((0, _)) => format!("{more} among the new voters"),
+            Some((old, new)) => {
+                format!("more {plural}: {old} among the old voters and {new} among the new")
+            }
+        }
+    }
+
     /// What a decision needs: `3`, or under joint consensus the set that lacks its majority, as in `3 of the new voters`.
     pub(crate) fn needs(self) -> String {
         self.joint().needs(self.needed())

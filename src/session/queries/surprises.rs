@@ -230,7 +230,12 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
         format!("{} still leads term {term}, but it can commit nothing new.", leader.id())
     } else {
         let servers = if facts.are_all_servers_voters(reach) { "servers" } else { "voters" };
-        format!("No leader is possible: {reach} {servers} are up and connected.")
+        match reach.lacking() {
+            Some(sets) => format!(
+                "No leader is possible without a majority of {sets}: {reach} are up and connected."
+            ),
+            None => format!("No leader is possible: {reach} {servers} are up and connected."),
+        }
     };
     Some(Surprise { what: text, remedy })
 }

@@ -120,16 +120,29 @@ impl<'a> ClusterView<'a> {
         self.cluster.has_changed_members
     }
 
-    /// The membership change that an entry makes, if any. Searches all logs for the membership before the entry, because
-    /// a new server's log may lack it.
+    /// The change of one server that an entry makes, if any.
     pub fn change_by(self, entry: Entry<'_>) -> Option<MemberChange> {
         let after = members_of(entry.payload.as_bytes())?;
-        let before = self
-            .nodes()
-            .filter(|node| node.log().term_at(entry.index) == Some(entry.term))
+        MemberChange::between(self.members_before(entry)?, after)
+    }
+
+    /// `C_old,new` or `C_new`, if the entry is a step of a change by joint consensus.
+    pub(crate) fn joint_name(self, entry: Entry<'_>) -> Option<&'static str> {
+        if members_of(entry.payload.as_bytes())?.joint.is_some() {
+            return Some("C_old,new");
+        }
+        self.members_before(entry)?.joint.map(|_| "C_new")
+    }
+
+    /// The membership before an entry. Searches all logs, because a new server's log may lack it.
+    fn members_before(self, entry: Entry<'_>) -> Option<Members> {
+        self.nodes()
+            .filter(|node| {
+                entry.index > node.log().base().index
+                    && node.log().term_at(entry.index) == Some(entry.term)
+            })
             .map(|node| node.members_at(entry.index.prev()))
-            .find(|members| !members.voters.is_empty())?;
-        MemberChange::between(before, after)
+            .find(|members| !members.voters.is_empty())
     }
 
     /// Whether a leader has ever appended an entry that removes this server.

@@ -7,6 +7,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::{CampaignCause, CommitCause, StepDown};
+use crate::raft::node::event::{IfJoint, JointStep};
 use crate::raft::transport::AppendOutcome;
 use crate::sim::cluster::event::{
     Cause, ClusterEvent, Fact, MessageSummary, Outcome, Refusal, UnknownReason,
@@ -174,7 +175,9 @@ fn searches_for_node_event(event: &Event, node: Option<NodeId>) -> Vec<CauseSear
         Event::Configured { .. } => {
             by_same_node!(Event::Appended { .. } | Event::Taken { .. } | Event::Truncated { .. })
         }
-        Event::SteppedDown { why: StepDown::Removed, .. } | Event::Applied { .. } => {
+        Event::SteppedDown { why: StepDown::Removed, .. }
+        | Event::Applied { .. }
+        | Event::Appended { joint: IfJoint(Some(JointStep::End)), .. } => {
             by_same_node!(Event::Commit { .. })
         }
         Event::Acknowledged { .. } => {

@@ -223,21 +223,26 @@ impl<'a> Facts<'a> {
     fn describe_missing_copies(&self, leader: NodeView<'a>, entry: Entry<'a>) -> Phrase {
         let leader_id = leader.id();
         let copies = self.copies(entry, Some(leader));
-        let needed = copies.needed();
         let reached = self.reached(leader);
         if !reached.is_enough() && !self.can_count(leader, entry.index) {
             let reaches = format!("{leader_id} {}", self.reach_phrase(leader));
-            Phrase::new(format!("{reaches} and needs {needed}"), reaches)
+            Phrase::new(format!("{reaches} and needs {}", reached.needs()), reaches)
         } else if copies.is_enough() {
-            let known_count = self.acknowledged(leader, entry.index).counted().len() as u64;
+            let known = self.acknowledged(leader, entry.index);
+            let known_count = known.counted().len() as u64;
             let known_copies = count(known_count, "copy", "copies");
             Phrase::new(
-                format!("{leader_id} knows of {known_copies} and needs {needed}"),
+                format!("{leader_id} knows of {known_copies} and needs {}", known.needs()),
                 format!("{leader_id} knows of {known_count}"),
             )
         } else {
-            let more_copies = count(copies.missing() as u64, "more copy", "more copies");
-            Phrase::new(format!("{more_copies} needed for a majority"), format!("{needed} needed"))
+            let more_copies = copies.more("copy", "copies");
+            let long = if copies.is_joint() {
+                format!("it needs {more_copies}")
+            } else {
+                format!("{more_copies} needed for a majority")
+            };
+            Phrase::new(long, format!("{} needed", copies.needs()))
         }
     }
 }

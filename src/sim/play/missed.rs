@@ -174,8 +174,8 @@ impl GoalCheck<'_> {
         let majority = view.members().majority();
         let voters_up =
             view.nodes().filter(|node| voters.contains(node.id()) && node.is_up()).count();
-        let voters_may_change =
-            self.may_use(&["restart", "add", "remove", "promote"]) || view.has_changed_members();
+        let voters_may_change = self.may_use(&["restart", "add", "remove", "promote", "members"])
+            || view.has_changed_members();
         // A candidate may still win with votes that were cast earlier.
         let has_candidate = view.nodes().any(|node| node.role() == Some(Role::Candidate));
         if voters_up >= majority || voters_may_change || has_candidate {
@@ -252,7 +252,9 @@ impl GoalCheck<'_> {
         });
         let possible_votes =
             self.view.nodes().filter(|node| node.hard_state().term <= term).count();
-        has_contender || possible_votes >= self.view.members().majority()
+        let voters_may_change =
+            self.view.has_changed_members() || self.may_use(&["remove", "members"]);
+        has_contender || voters_may_change || possible_votes >= self.view.members().majority()
     }
 
     /// Returns a reason if no log, message or store has this value for the key, and no client may write it.

@@ -7,6 +7,7 @@ use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::reach::Direction;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::sheet::fractions;
 use crate::tui::view_model::sheet::meter;
 use crate::tui::view_model::{ServerStatus, View};
 use ratatui::style::Style;
@@ -49,6 +50,8 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
 /// if the replies are lost, so `minority` is true only of the outgoing direction.
 pub(super) fn label_without_majority(reached: Tally, direction: Direction) -> String {
     match direction {
+        // Both counts would not fit in the role column, and one set may have its majority.
+        _ if reached.is_joint() => "no majority".to_owned(),
         Direction::Outgoing => "minority".to_owned(),
         Direction::Incoming => direction.phrase(reached),
         // The usual phrase does not fit in the role column.
@@ -197,8 +200,8 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
 /// Formats a candidate's votes as a meter, `▮▮▯`, or as `2/7` if a majority would not fit in the meter.
 fn votes_in_short(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     let votes = view.facts.votes(node)?;
-    if votes.voters().len() > METER_VOTERS_MAX {
-        return view.shows().explanations.then(|| format!("{votes:#}"));
+    if votes.voters().len() > METER_VOTERS_MAX || votes.is_joint() {
+        return view.shows().explanations.then(|| fractions(votes));
     }
     let length = if view.shows().majority { usize::MAX } else { votes.counted().len() };
     Some(meter(view.theme, votes).chars().take(length.min(VOTES_WIDTH.into())).collect())

@@ -66,7 +66,7 @@ impl<'a> View<'a> {
 
     /// Describes a leader that is [alone](ServerStatus::Alone): `minority, 2 of 5`, or `hears 1 of 5`.
     pub(crate) fn minority_phrase(&self, leader: NodeView<'_>) -> String {
-        if self.facts.is_in_minority(leader) {
+        if self.facts.is_in_minority(leader) && !self.facts.reached(leader).is_joint() {
             format!("minority, {}", self.facts.reached(leader))
         } else {
             self.facts.reach_phrase(leader)
@@ -84,10 +84,10 @@ impl<'a> View<'a> {
         let tally = if self.shows().explanations { self.facts.votes(node) } else { None };
         match tally {
             // `2/5 pre-votes`: a server's row has no room for more.
-            Some(tally) if node.role() == Some(Role::PreCandidate) => {
+            Some(tally) if node.role() == Some(Role::PreCandidate) && !tally.is_joint() => {
                 format!("{tally:#} {plural}")
             }
-            Some(tally) => format!("{tally} {plural}"),
+            Some(tally) => tally.with_noun(plural),
             None => words::count(node.votes().len() as u64, singular, plural),
         }
     }

@@ -1,5 +1,6 @@
 //! The parts of events that exist only under joint consensus (§6).
 
+use crate::raft::ids::NodeSet;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use std::fmt;
@@ -51,6 +52,12 @@ pub struct SetCount {
     pub needed: u8,
 }
 
+impl SetCount {
+    fn is_short(self) -> bool {
+        self.counted < self.needed
+    }
+}
+
 /// The counts within both sets of a joint configuration. Displays as `old 2 of 3, new 2 of 5`, or as `old 2/3, new 2/5`
 /// with `{:#}`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -60,22 +67,23 @@ pub struct JointCount {
 }
 
 impl IfJoint<JointCount> {
-    /// Words a count of `counted` among `voters`: `2 of 3 votes`, or `2 votes (old 2 of 3, new 2 of 5)`.
+    /// Words a count among `voters`: `2 of 3 votes`, or `2 votes (old 2 of 3, new 2 of 5)`.
     pub(crate) fn with_noun(self, counted: usize, voters: usize, plural: &str) -> String {
-        let Some(counts) = self.0 else {
-            return format!("{counted} of {voters} {plural}");
-        };
-        let noun = match plural.strip_suffix('s') {
-            Some("copie") if counted == 1 => "copy",
-            Some(singular) if counted == 1 => singular,
-            _ => plural,
-        };
-        format!("{counted} {noun} ({counts})")
+        match self.0 {
+            None => format!("{counted} of {voters} {plural}"),
+            Some(counts) => format!("{} ({counts})", count_of(counted, plural)),
+        }
     }
 
-    /// `: old 2 of 3, new 2 of 5`, to follow a list of servers; empty unless joint.
-    pub(crate) fn suffix(self) -> String {
-        self.0.map_or_else(String::new, |counts| format!(": {counts}"))
+    /// Like [`Self::with_noun`], and names the servers: `2 of 3 votes (s1 s2)`, or
+    /// `2 votes (s1 s2: old 2 of 3, new 2 of 5)`.
+    pub(crate) fn with_names(self, counted: NodeSet, voters: usize, plural: &str) -> String {
+        let names = counted.listed();
+        match self.0 {
+            _ if counted.is_empty() => self.with_noun(0, voters, plural),
+            None => format!("{} of {voters} {plural} ({names})", counted.len()),
+            Some(counts) => format!("{} ({names}: {counts})", count_of(counted.len(), plural)),
+        }
     }
 
     /// What a decision needs: `3`, or `3 of the new voters` if only that set lacks its majority, or both majorities.
@@ -83,10 +91,23 @@ impl IfJoint<JointCount> {
         let Some(JointCount { old, new }) = self.0 else {
             return needed.to_string();
         };
-        match (old.counted < old.needed, new.counted < new.needed) {
+        match (old.is_short(), new.is_short()) {
             (true, false) => format!("{} of the old voters", old.needed),
             (false, true) => format!("{} of the new voters", new.needed),
             _ => format!("{} of the old voters and {} of the new", old.needed, new.needed),
+        }
+    }
+}
+
+impl JointCount {
+    /// Names the sets that lack their majority; `None` if neither does.
+    #[cfg(feature = "sim")]
+    pub(crate) fn lacking(self) -> Option<&'static str> {
+        match (self.old.is_short(), self.new.is_short()) {
+            (true, true) => Some("the old and the new voters"),
+            (true, false) => Some("the old voters"),
+            (false, true) => Some("the new voters"),
+            (false, false) => None,
         }
     }
 }
@@ -107,5 +128,14 @@ impl Serialize for JointCount {
         fields.serialize_entry("new_counted", &self.new.counted)?;
         fields.serialize_entry("new_needed", &self.new.needed)?;
         fields.end()
+    }
+}
+
+/// `1 vote`, or `2 votes`.
+fn count_of(number: usize, plural: &str) -> String {
+    match plural.strip_suffix('s') {
+        Some("copie") if number == 1 => "1 copy".to_owned(),
+        Some(singular) if number == 1 => format!("1 {singular}"),
+        _ => format!("{number} {plural}"),
     }
 }

@@ -5,7 +5,7 @@
 mod elections;
 
 use super::joint::{IfJoint, JointCount};
-use super::words::{Wording, against, copies, count, nodes, place};
+use super::words::{Wording, against, copies, nodes, place};
 use crate::raft::ids::{Index, NodeId, NodeSet, TERM_LEAP_MAX, Term};
 use crate::raft::log::LogPosition;
 pub use elections::{
@@ -253,11 +253,7 @@ impl CommitCause {
 
 /// `2 copies (s1 s2)`, or `2 copies (s1 s2: old 2 of 3, new 2 of 5)`.
 fn counted_copies(holders: NodeSet, joint: IfJoint<JointCount>) -> String {
-    if joint.is_absent() {
-        return copies(holders);
-    }
-    let copies = count(holders.len() as u64, "copy", "copies");
-    format!("{copies} ({}{})", nodes(holders), joint.suffix())
+    if joint.is_absent() { copies(holders) } else { joint.with_names(holders, 0, "copies") }
 }
 
 /// Why a leader cannot commit an entry yet.

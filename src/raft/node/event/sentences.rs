@@ -103,18 +103,11 @@ impl Event {
             }
             Self::Leader { term, votes, needed, members, joint, .. } => sentence(
                 wording.of("becomes leader", "become leaders"),
-                match joint.0 {
-                    None => format!(
-                        "it has {} of {members} votes ({}), and needed {needed}",
-                        votes.len(),
-                        nodes(votes)
-                    ),
-                    Some(counts) => format!(
-                        "it has the votes of {} ({counts}), and needed {}",
-                        nodes(votes),
-                        joint.needs(needed)
-                    ),
-                },
+                format!(
+                    "it has {}, and needed {}",
+                    joint.with_names(votes, members, "votes"),
+                    joint.needs(needed)
+                ),
             )
             .and(&format!("of term {term}")),
             Self::Follows { leader, term } => sentence(

@@ -191,8 +191,9 @@ pub static ROWS: &[QuestionRow] = &[
         said: |step| {
             let (LogPosition { index, term }, copies) = step.copies();
             let match_index = step.reported_match().unwrap_or_default();
-            let learner = if copies.voters().contains(step.from()) { "" } else { ", a learner," };
-            format!("{}{learner} has your log up to entry {match_index}. Entry {index} is from term {term}, and you now know of {copies} copies.", step.from())
+            let learner = if copies.voters().contains(step.from()) { "" } else if step.me.members().learners.contains(step.from()) { ", a learner," } else { ", which has no vote," };
+            let copies = copies.with_noun("copies");
+            format!("{}{learner} has your log up to entry {match_index}. Entry {index} is from term {term}, and you now know of {copies}.", step.from())
         },
         choices: &[
             (|_| "Commit nothing yet".into(), |step| step.does(CommitHeld)),

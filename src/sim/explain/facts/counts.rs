@@ -93,13 +93,10 @@ impl<'a> Facts<'a> {
         let has_non_voters = !self.are_all_servers_voters(tally);
         let noun = match noun {
             "servers" if has_non_voters => "voters",
-            "disks" if has_non_voters => "voters' disks",
+            "disks" if has_non_voters && !tally.is_joint() => "voters' disks",
             _ => noun,
         };
-        if tally.counted().is_empty() {
-            return format!("{tally} {noun}");
-        }
-        format!("{tally} {noun} ({})", tally.counted().listed())
+        tally.with_names(noun)
     }
 
     pub(crate) fn servers_where(&self, predicate: impl Fn(NodeView<'a>) -> bool) -> NodeSet {

@@ -203,10 +203,14 @@ impl Facts<'_> {
             }
         }
         silences.sort_unstable();
-        // The most recently heard voters come first, and the leader needs `needed()` of them. It steps down when the
-        // last of those has been silent for too long.
-        let deciding_position = other_voters.needed().checked_sub(1)?;
-        let (deciding_silence, _) = *silences.get(deciding_position)?;
+        // The most recently heard voters come first. The leader steps down when the one that completes its quorum has
+        // been silent for too long.
+        let is_enough = |count| {
+            other_voters.of(silences[..count].iter().map(|(_, voter)| *voter).collect()).is_enough()
+        };
+        let deciding_position =
+            (0..=silences.len()).find(|count| is_enough(*count))?.checked_sub(1)?;
+        let (deciding_silence, _) = silences[deciding_position];
         let ticks_left =
             raft.settings().election_ticks_min().saturating_sub(deciding_silence).max(1);
         self.claim(|| Claim::StepsDown(raft.id(), ticks_left));

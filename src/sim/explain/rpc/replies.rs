@@ -14,10 +14,12 @@ pub(super) fn vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     let mut rows = Vec::new();
     for (decision, event) in delivery.decisions() {
         match decision {
-            Event::VoteCounted { votes, needed, members, .. } => {
-                let count = votes.len();
+            Event::VoteCounted { votes, needed, members, joint, .. } => {
+                let count = joint
+                    .0
+                    .map_or_else(|| format!("{} of {members}", votes.len()), |it| it.to_string());
                 let text =
-                    format!("votes: {} ({count} of {members}, {needed} needed)", nodes(votes));
+                    format!("votes: {} ({count}, {} needed)", nodes(votes), joint.needs(needed));
                 rows.push(RpcRow::new(Decisive, text));
                 if delivery.before.role() == Some(Role::Leader) {
                     rows.push(RpcRow::new(Detail, format!("{receiver} has already won")));

@@ -7,6 +7,7 @@ use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
 use super::outlook::add_wait_for_leader;
 use super::{Answer, AnswerContext, loss};
+use crate::raft::ids::NodeSet;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
 use crate::raft::node::Event;
@@ -276,10 +277,10 @@ pub(super) fn add_no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
         );
         answer.add_rule_reason(RuleName::CandidateUpToDate, text);
     }
-    let needed = best.needed();
+    let needed = best.needs();
     let text = if best.counted().is_empty() {
         format!("no server that could lead reaches a voter{both_ways}")
-    } else if cx.facts.are_all_servers_voters(best) && unelectable.is_empty() {
+    } else if cx.facts.are_all_servers_voters(best) && unelectable.is_empty() && !best.is_joint() {
         format!("no server reaches more than {best}{both_ways}, and a leader needs {needed}")
     } else {
         let id = best.server();
@@ -308,7 +309,11 @@ fn explain_older_term(
     let text = format!(
         "#{index} is on {disks}{majority_note}, but it is from term {term}, and {id} leads term {leader_term}: a leader counts copies only of entries from its own term"
     );
-    let needed = count(copies.needed() as u64, "disk", "disks");
+    let needed = if copies.is_joint() {
+        copies.of(NodeSet::EMPTY).needs()
+    } else {
+        count(copies.needed() as u64, "disk", "disks")
+    };
     answer.add_rule_reason(RuleName::CommitOwnTermOnly, text);
     answer.add_missing(format!("an entry from term {leader_term} after it, on {needed}"));
 }
@@ -338,9 +343,13 @@ fn explain_counting(
     let clause = copies_clause(cx, leader, counted_entry);
     answer.add_count_reason(cx, format!("#{counted_index} {clause}"));
     if !copies.is_enough() {
-        let more_copies = count(copies.missing() as u64, "more copy", "more copies");
+        let more_copies = copies.more("copy", "copies");
         answer.add_missing(if counted_index > index {
-            format!("{more_copies} of #{counted_index}")
+            if copies.is_joint() {
+                format!("for #{counted_index}, {more_copies}")
+            } else {
+                format!("{more_copies} of #{counted_index}")
+            }
         } else {
             more_copies
         });
@@ -373,7 +382,7 @@ pub(super) fn copies_clause(
         let acknowledged = cx.facts.acknowledged(leader, entry.index);
         return format!("{clause}, which is enough, but {id} knows of {acknowledged} so far");
     }
-    format!("{clause}, and {id} needs {}", copies.needed())
+    format!("{clause}, and {id} needs {}", copies.needs())
 }
 
 /// The reason that a leader does not count a server's copy of an entry.

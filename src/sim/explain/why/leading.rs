@@ -10,7 +10,7 @@ use super::outlook::{describe_no_leader, describe_timer};
 use super::{Answer, AnswerContext};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
-use crate::raft::node::event::words::{Wording, count};
+use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{EventKind, PrevoteDenial, VoteDenial};
 use crate::raft::node::{ChangeKind, Event, MemberChange, Role, RuleName, Tally};
 use crate::raft::transport::{Message, MessageKind};
@@ -124,7 +124,7 @@ fn explain_non_voter(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     let suggestion = Suggestion::change(MemberChange { what: kind, node: id });
     answer.advise(cx, &[suggestion], &|event, _| {
         event.node == Some(id)
-            && matches!(event.fact, Fact::Node(Event::Configured { voters, .. }) if voters.contains(id))
+            && matches!(event.fact, Fact::Node(Event::Configured { voters, new_voters, .. }) if voters.union(new_voters.0.unwrap_or_default()).contains(id))
     });
 }
 
@@ -133,7 +133,7 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answ
     let term = node.hard_state().term;
     answer.question = format!("why does {id} lead?");
     let winning_votes = cx.facts.describe_tally(votes, "votes");
-    let needed = votes.needed();
+    let needed = votes.needs();
     let text = format!("{id} leads term {term}: it won with {winning_votes}, and needed {needed}");
     if !votes.is_majority() {
         answer.add_reason(format!("{text}; {} was off", rule_off_at_election(cx, id)));
@@ -193,12 +193,12 @@ fn explain_candidate(
 ) -> bool {
     let (rule, text) = describe_candidacy(cx, node, votes);
     answer.add_rule_reason(rule, text);
-    let missing_count = votes.missing() as u64;
+
     let is_prevote = node.role() == Some(Role::PreCandidate);
     answer.add_missing(if is_prevote {
-        count(missing_count, "more pre-vote", "more pre-votes")
+        votes.more("pre-vote", "pre-votes")
     } else {
-        count(missing_count, "more vote", "more votes")
+        votes.more("vote", "votes")
     });
 
     let candidate = node.id();
@@ -240,7 +240,7 @@ pub(super) fn describe_candidacy(
 ) -> (RuleName, String) {
     let id = node.id();
     let term = node.hard_state().term;
-    let needed = votes.needed();
+    let needed = votes.needs();
     if node.role() == Some(Role::PreCandidate) {
         let next_term = term.next();
         let tally = cx.facts.describe_tally(votes, "pre-votes");
@@ -466,7 +466,7 @@ fn explain_prospects(
         return;
     }
     let tally = cx.facts.describe_tally(votes, "votes");
-    let needed = votes.needed();
+    let needed = votes.needs();
     if wins_unaided {
         answer.add_reason(format!(
             "for now it could get only {tally}, and it needs {needed}; but that can change as time passes"

@@ -132,7 +132,8 @@ impl AnswerContext<'_> {
         let counting_rules = [RuleName::Majority, RuleName::AliveOrNot, RuleName::OnlyVotersCount];
         let rule_off =
             counting_rules.into_iter().find(|rule| !self.facts.view.rules().is_on(*rule));
-        rule_off.unwrap_or(RuleName::Majority)
+        let is_joint = self.facts.reach.members().joint.is_some();
+        rule_off.unwrap_or(if is_joint { RuleName::BothMajorities } else { RuleName::Majority })
     }
 
     fn last_event_at(
@@ -159,7 +160,7 @@ impl AnswerContext<'_> {
             return None;
         }
         let servers = self.facts.describe_tally(reached, "servers");
-        let needed = reached.needed();
+        let needed = reached.needs();
         let id = node.id();
         Some(format!("{id} {}, and needs {needed}", self.facts.reach.direction(id).phrase(servers)))
     }

@@ -84,6 +84,12 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
     let Some(entry) = node.log().entry(first_uncommitted) else {
         if let Some(read) = node.reads().next() {
             explain_read(cx, node, read, answer);
+        } else if node.members().joint.is_some() && node.log().last().term < term {
+            let text = format!(
+                "{}: it appends C_new once it has committed an entry from its own term {term}, so it is waiting for a write",
+                describe_idle_leader(node)
+            );
+            answer.add_rule_reason(RuleName::OwnTermCommitBeforeChange, text);
         } else if !is_transferring && cx.facts.requests_at(node) == 0 {
             answer.add_reason(format!("{}: it is waiting for clients", describe_idle_leader(node)));
         }
@@ -257,13 +263,13 @@ fn explain_read(
         Some(ReadHold::Round { round, .. }) => {
             let Some(replies) = cx.facts.replies(node, round) else { return };
             let confirmations = cx.facts.describe_tally(replies, "confirmations");
-            let needed = replies.needed();
+            let needed = replies.needs();
             let until = format!("until a majority confirms in round {round} that {id} still leads");
             let text = format!(
                 "{request} is waiting at {id} {until}: it has {confirmations}, and needs {needed}"
             );
             answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
-            answer.add_missing(count(replies.missing() as u64, "more reply", "more replies"));
+            answer.add_missing(replies.more("reply", "replies"));
         }
         None => {
             answer.add_reason(format!("{request} is waiting at {id}"));

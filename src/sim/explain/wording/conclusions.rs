@@ -100,14 +100,14 @@ fn describe_conflict(conflict: &Conflict, followers: NodeSet) -> ConclusionWords
 }
 
 fn describe_split_vote(split_vote: &SplitVote, holds: bool) -> ConclusionWords {
-    let count = |tally: &Tally| (tally.counted().len(), tally.voters().len());
+    let count = |tally: &Tally| (tally.counted().len(), tally.voters().len(), tally.to_string());
     let mut tallies = split_vote.tallies.clone();
     tallies.sort_by_key(|it| Reverse(count(it)));
     let clauses = tallies.chunk_by(|a, b| count(a) == count(b)).map(|tied| {
-        let (votes, voters) = count(&tied[0]);
+        let votes = tied[0].with_noun("votes");
         let candidates = joined(tied.iter().map(|it| it.server()).collect());
         let each = if tied.len() == 1 { "" } else { " each" };
-        format!("{candidates} {} {votes} of {voters} votes{each}", have(tied.len(), holds))
+        format!("{candidates} {} {votes}{each}", have(tied.len(), holds))
     });
     let clauses = clauses.collect::<Vec<_>>().join("; ");
     ConclusionWords {

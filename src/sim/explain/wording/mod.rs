@@ -175,10 +175,10 @@ fn main_clause(
             Some(format!("append{} {from}'s {}", wording.s, wording.entries(first, last)))
         }
         // The picture shows the votes of a later election.
-        Fact::Node(Event::VoteCounted { term, votes, needed, members, .. })
+        Fact::Node(Event::VoteCounted { term, votes, needed, members, joint, .. })
             if votes.len() <= needed && term_now(event, run).is_some_and(|now| now > term) =>
         {
-            Some(format!("had {} of {members} votes in term {term}", votes.len()))
+            Some(format!("had {} in term {term}", joint.with_noun(votes.len(), members, "votes")))
         }
         Fact::Node(Event::Heartbeat { .. })
             if run.cluster().is_some_and(|cluster| !cluster.rules().is_pipelining()) =>

@@ -126,7 +126,7 @@ fn describe_payload(
     if let Some(Members { voters, learners, joint }) = members_of(bytes) {
         let voters = match joint {
             Some(Joint { old, new }) => {
-                format!("C_old,new: old {}, new {}", old.listed(), new.listed())
+                format!("C_old,new (old {}, new {})", old.listed(), new.listed())
             }
             None => format!("members {}", voters.listed()),
         };

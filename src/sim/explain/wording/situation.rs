@@ -103,7 +103,7 @@ fn describe_situation(
         Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
-            format!("The winner needs {}: a majority.", majority_text(voters)),
+            format!("The winner needs {}.", named_majority(voters.of(NodeSet::EMPTY))),
         ],
         Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
             yields_to_any_message,
@@ -187,6 +187,8 @@ fn describe_minority_leader(
     }
     let state = if is_stale {
         format!("{leader} is a stale leader, with only {reached}.")
+    } else if let Some(sets) = reached.lacking() {
+        format!("{leader} lacks a majority of {sets}: it reaches {reached}.")
     } else {
         format!("{leader} acts as leader of a minority, {reached}.")
     };
@@ -208,7 +210,9 @@ fn describe_led(
 ) -> Vec<String> {
     let (id, term) = (leader.id(), leader.hard_state().term);
     let mut sentences = vec![match news {
-        LeaderNews::Won(votes) => format!("{id} won with a majority, {votes} votes."),
+        LeaderNews::Won(votes) => {
+            format!("{id} won with a majority, {}.", votes.with_noun("votes"))
+        }
         LeaderNews::Committed { entry, is_known_to_some } => {
             return describe_commit(context, id, entry, is_known_to_some, naming);
         }
@@ -216,7 +220,8 @@ fn describe_led(
         LeaderNews::Idle => format!("{id} leads term {term}."),
     }];
     if reached.counted() != reached.voters() {
-        sentences.push(format!("With {reached} servers up, it still has a majority."));
+        sentences
+            .push(format!("With {} up, it still has a majority.", reached.with_noun("servers")));
     }
     if has_timers {
         sentences.push("Its heartbeats restart the election timers.".to_owned());
@@ -410,13 +415,17 @@ fn describe_one_way_fault(context: &SituationContext<'_>) -> Option<String> {
 
 fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
     let (singular, plural) = vote_nouns(node);
-    let received = count(votes.counted().len() as u64, singular, plural);
+    let received = if votes.is_joint() {
+        votes.with_noun(plural)
+    } else {
+        count(votes.counted().len() as u64, singular, plural)
+    };
     let activity = match phase {
         Phase::Granted(voters) => {
             let more = count(voters.len() as u64, "more is on its way", "more are on their way");
             return vec![
                 format!("{} has {received}, and {more}.", node.id()),
-                format!("It needs {}: a majority.", majority_text(votes)),
+                format!("It needs {}.", named_majority(votes)),
             ];
         }
         Phase::Starting => "is about to ask for votes".to_owned(),
@@ -426,18 +435,24 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     };
     vec![
         format!("{} {activity}.", node.id()),
-        format!("It has {received} and needs {}: a majority.", majority_text(votes)),
+        format!("It has {received} and needs {}.", named_majority(votes)),
     ]
 }
 
 fn commit_rule(voters: Tally) -> String {
-    format!("It commits the entry once it knows that {} have it.", majority_text(voters))
+    format!(
+        "It commits the entry once it knows that {} have it.",
+        majority_text(voters.of(NodeSet::EMPTY))
+    )
 }
 
 fn describe_largest_group(context: &SituationContext<'_>, largest: Tally) -> String {
     let is_everyone = largest.counted() == context.facts.servers_where(NodeView::is_up);
     match largest.counted().len() {
         0 => "All servers are down.".to_owned(),
+        _ if largest.is_joint() => {
+            format!("{} reaches {largest}, and needs {}.", largest.server(), largest.needs())
+        }
         1 if is_everyone => format!("Only {largest} servers is up."),
         1 => "No server can reach another.".to_owned(),
         _ if is_everyone => format!("Only {largest} servers are up."),
@@ -445,7 +460,15 @@ fn describe_largest_group(context: &SituationContext<'_>, largest: Tally) -> Str
     }
 }
 
-/// The size of a majority: `3 of 5`.
+/// `3 of 5: a majority`, or `3 of the new voters`.
+fn named_majority(tally: Tally) -> String {
+    if tally.is_joint() { tally.needs() } else { format!("{}: a majority", majority_text(tally)) }
+}
+
+/// The size of a majority: `3 of 5`, or `2 of the old voters and 3 of the new`.
 fn majority_text(tally: Tally) -> String {
+    if tally.is_joint() {
+        return tally.needs();
+    }
     format!("{} of {}", tally.needed(), tally.voters().len())
 }

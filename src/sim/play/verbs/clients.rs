@@ -138,15 +138,21 @@ fn need_new_voters(cursor: &mut Cursor<'_>) -> Result<NodeSet, ParseError> {
     let mut voters = NodeSet::EMPTY;
     loop {
         cursor.add_expected(Expected::AnyOf(Vocabulary::NODE_OR_NEW));
-        let Some(node) = cursor.peek_word().and_then(node_word) else { break };
-        if node.0 > NODES_MAX {
-            return Err(ParseError::custom(
-                cursor.position(),
-                format!("a cluster has at most {NODES_MAX} servers"),
-            ));
-        }
-        if !voters.insert(node) {
-            return Err(ParseError::custom(cursor.position(), format!("`{node}` is named twice")));
+        // A comma is part of a word, so `s1,s2` is one word.
+        let names = cursor.peek_word().map(|word| word.split(',').filter(|name| !name.is_empty()));
+        let Some(nodes) = names.and_then(|names| names.map(node_word).collect::<Option<Vec<_>>>())
+        else {
+            break;
+        };
+        for node in nodes {
+            let problem = if node.0 > NODES_MAX {
+                format!("a cluster has at most {NODES_MAX} servers")
+            } else if voters.insert(node) {
+                continue;
+            } else {
+                format!("`{node}` is named twice")
+            };
+            return Err(ParseError::custom(cursor.position(), problem));
         }
         cursor.advance();
     }

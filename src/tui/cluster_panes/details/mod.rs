@@ -48,8 +48,11 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
     let term = entry.term;
     let copies = view.facts.copies(entry, None);
     let mut sheet = Sheet::titled(format!("entry #{index} of {}", node.id()));
-    let is_noop = entry.payload == Payload::Noop;
-    let remark = if is_noop { "no command: each new leader appends one" } else { "" };
+    let remark = match entry.payload {
+        Payload::Noop => "no command: each new leader appends one",
+        Payload::Command(_) if view.cluster.joint_name(entry) == Some("C_new") => "C_new",
+        Payload::Command(_) => "",
+    };
     sheet
         .group("the entry")
         .fact("index", index.to_string())
@@ -63,7 +66,7 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         sheet.tally(view.theme, "on", copies);
     } else {
         let unit = if view.facts.are_all_servers_voters(copies) { "disks" } else { "voters" };
-        sheet.fact_with("on disks", view.facts.held(entry).listed(), format!("{copies} {unit}"));
+        sheet.fact_with("on disks", view.facts.held(entry).listed(), copies.with_noun(unit));
     }
     let servers_knowing_commit = view.facts.know_commit_of(entry);
     let has_applied = |node: &NodeView<'_>| {

@@ -262,7 +262,7 @@ fn add_leader_reach(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
     );
     let direction = view.facts.reach.direction(leader.id());
     let count = format!("{reach}{}", direction.suffix());
-    sheet.fact_with(direction.verb(), count, format!("and needs {}", reach.needed()));
+    sheet.fact_with(direction.verb(), count, format!("and needs {}", reach.needs()));
 }
 
 /// A peer, its share of the leader's log, its `matchIndex` and its `nextIndex`: `  s4    ━━━━━━━━─  5          7`

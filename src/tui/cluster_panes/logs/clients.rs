@@ -163,7 +163,7 @@ fn status(
 
 /// ` at s1`, or nothing for a membership change or a leadership transfer.
 fn server_suffix(record: &RequestRecord) -> String {
-    if matches!(record.what, Request::Members(_) | Request::Transfer { .. }) {
+    if matches!(record.what, Request::Members(_) | Request::Voters(_) | Request::Transfer { .. }) {
         return String::new();
     }
     record.node.map(|node| format!(" at {node}")).unwrap_or_default()

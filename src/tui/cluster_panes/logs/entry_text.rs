@@ -13,7 +13,7 @@ pub(super) const COMMAND_WIDTH_MAX: u16 = 22;
 /// A shortened command keeps this much of its key, however narrow its cell should be.
 const KEY_WIDTH_MIN: u16 = 11;
 
-/// An entry's command: `x=5`, `del x`, `no-op`, `y=1 c1:2`, or `+s4` for a membership change. An entry from a `preset`
+/// An entry's command: `x=5`, `del x`, `no-op`, `y=1 c1:2`, or `+s4` or `C_new` for a membership change. An entry from a `preset`
 /// shows none, as in the paper. A long command is shortened to [`cell_width`].
 pub(crate) fn cell_text(view: &View<'_>, entry: Entry<'_>, width: u16) -> String {
     let Some((command, serial)) = client_command(view, entry) else { return word(view, entry) };
@@ -60,7 +60,7 @@ fn word(view: &View<'_>, entry: Entry<'_>) -> String {
         return if is_placeholder { "" } else { "?" }.to_owned();
     }
     let Some(MemberChange { what: kind, node }) = view.cluster.change_by(entry) else {
-        return "members".to_owned();
+        return view.cluster.joint_name(entry).unwrap_or("members").to_owned();
     };
     match kind {
         ChangeKind::Add | ChangeKind::Promote => format!("+{node}"),

@@ -6,6 +6,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::role;
+use crate::tui::view_model::sheet::fractions;
 use crate::tui::view_model::{ServerStatus, View, words};
 
 /// The most votes that are drawn one by one. This is the majority of nine servers.
@@ -98,6 +99,12 @@ fn tally_wordings(view: &View<'_>, candidate: NodeView<'_>) -> Vec<String> {
     let count = words::count(received as u64, singular, plural);
     let length = if view.shows().majority { tally.needed().max(received) } else { received };
     let explains = view.shows().explanations;
+    if tally.is_joint() && explains {
+        return [tally.to_string(), format!("{tally:#}")]
+            .into_iter()
+            .chain([fractions(tally), String::new()])
+            .collect();
+    }
     let mut wordings = Vec::new();
     // In ASCII, a meter is hard to tell from a timer.
     if !view.theme.is_ascii() && (1..=METER_LENGTH_MAX).contains(&length) {

@@ -3,7 +3,7 @@
 //! Each subject has a fixed list of rows, so the cursor stays on its action while the cluster changes. An action that is
 //! impossible now keeps its row, with the reason.
 
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::action::{
@@ -31,6 +31,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 };
 
 const NO_LEADER: &str = "no leader";
+const IN_JOINT: &str = "not during C_old,new";
 
 pub(crate) struct MenuItem {
     /// The verb of the item's statement, or `None` if the item presses a key.
@@ -264,13 +265,17 @@ impl MenuBuilder<'_> {
             let name = format!("transfer leadership to {successor}");
             self.add_action(transfer(id, successor), &name, about, None);
         } else {
-            let obstacle = Some("no voter is ready".to_owned());
+            let is_joint = leader.members().joint.is_some();
+            let obstacle = Some(if is_joint { IN_JOINT } else { "no voter is ready" }.to_owned());
             // The row is disabled, so its action only supplies the verb.
             self.add_action(transfer(id, id), "transfer leadership", about, obstacle);
         }
     }
 
     fn transfer_obstacle(&self, leader: NodeView<'_>, target: NodeId) -> Obstacle {
+        if leader.members().joint.is_some() {
+            return Some(IN_JOINT.to_owned());
+        }
         if !leader.members().voters.contains(target) {
             return Some(format!("{target} has no vote"));
         }
@@ -284,14 +289,21 @@ impl MenuBuilder<'_> {
             Some(leader) => leader.members(),
             None => cluster.members(),
         };
-        let no_leader = || obstacle_if(leader.is_none(), NO_LEADER);
+        let leader_obstacle = || {
+            first_obstacle([
+                obstacle_if(leader.is_none(), NO_LEADER),
+                obstacle_if(members.joint.is_some(), IN_JOINT),
+            ])
+        };
         let about_joining =
             "The new member begins as a learner: it copies the log. Promote it afterwards.";
 
         let new_id = NodeId::at_slot(cluster.node_count());
         let is_full = cluster.node_count() as u64 >= SERVERS_MAX;
-        let obstacle =
-            first_obstacle([obstacle_if(is_full, format!("{SERVERS_MAX} at most")), no_leader()]);
+        let obstacle = first_obstacle([
+            obstacle_if(is_full, format!("{SERVERS_MAX} at most")),
+            leader_obstacle(),
+        ]);
         let name = format!("add a new server, {new_id}");
         self.add_action(change(ChangeKind::Learner, new_id), &name, about_joining, obstacle);
 
@@ -300,7 +312,7 @@ impl MenuBuilder<'_> {
         let learner = if learners.contains(id) { Some(id) } else { learners.iter().next() };
         if let Some(learner) = learner {
             let name = format!("promote {learner}: give it a vote");
-            self.add_action(change(ChangeKind::Promote, learner), &name, about, no_leader());
+            self.add_action(change(ChangeKind::Promote, learner), &name, about, leader_obstacle());
         } else {
             let obstacle = Some("there is none".to_owned());
             self.add_action(change(ChangeKind::Promote, id), "promote a learner", about, obstacle);
@@ -312,7 +324,7 @@ impl MenuBuilder<'_> {
         let obstacle = first_obstacle([
             obstacle_if(!is_member, "not a member"),
             obstacle_if(is_only_voter, "the only voter"),
-            no_leader(),
+            leader_obstacle(),
         ]);
         self.add_action(
             change(ChangeKind::Remove, id),
@@ -321,10 +333,35 @@ impl MenuBuilder<'_> {
             obstacle,
         );
 
-        let obstacle =
-            first_obstacle([obstacle_if(is_member, format!("{id} is a member")), no_leader()]);
+        let obstacle = first_obstacle([
+            obstacle_if(is_member, format!("{id} is a member")),
+            leader_obstacle(),
+        ]);
         let name = "add it to the cluster";
         self.add_action(change(ChangeKind::Learner, id), name, about_joining, obstacle);
+        self.add_joint_rows(id, members.old_voters(), leader_obstacle());
+    }
+
+    /// Adds the changes by joint consensus.
+    fn add_joint_rows(&mut self, id: NodeId, voters: NodeSet, obstacle: Obstacle) {
+        let count = self.view.cluster.node_count() as u64;
+        let mut new_servers = (count + 1..=SERVERS_MAX).map(NodeId);
+        let example: NodeSet = new_servers.clone().take(2).collect();
+        let prompt =
+            MenuAction::OpenPrompt(format!("members {} ", voters.listed()), example.listed());
+        let about = "Edit the list of voters. Joint consensus changes any number of them at once.";
+        self.add(Some("members"), "change the members", about, prompt, obstacle.clone());
+
+        let new_server = new_servers.next();
+        let obstacle = first_obstacle([
+            obstacle_if(!voters.contains(id), format!("{id} has no vote")),
+            obstacle_if(new_server.is_none(), format!("{SERVERS_MAX} at most")),
+            obstacle,
+        ]);
+        let voters = voters.iter().filter(|voter| *voter != id).chain(new_server).collect();
+        let action = Action::Submit(RequestTarget::Leader, Request::Voters(voters));
+        let about = "A new server takes its place in one change, by joint consensus.";
+        self.add_action(action, "replace it with a new server", about, obstacle);
     }
 
     fn add_entry_rows(&mut self, node: NodeView<'_>, index: Index) {

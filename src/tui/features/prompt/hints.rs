@@ -2,7 +2,7 @@
 
 use super::new_cluster::{advise_new_cluster, read_new_cluster};
 use super::reading::read_setting;
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NODES_MAX, NodeId, NodeSet};
 use crate::raft::text::join_with;
 use crate::sim::cluster::action::RequestTarget;
 use crate::sim::play::names::node_word;
@@ -72,6 +72,11 @@ pub(super) fn check_server(app: &App, server: NodeId) -> Result<(), String> {
 /// The refusal of a statement that starts with `verb`, or with a synonym of it.
 pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseError) -> String {
     let (word, rest) = first_word(text);
+    if let Some(statement) = as_change_of_voters(app, verb, rest) {
+        return format!(
+            "`{verb}` changes one server; to change several at once, type `{statement}`"
+        );
+    }
     let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
     if !has_hint && let Some(statement) = without_filler_word(app, text) {
         return format!("did you mean `{statement}`?");
@@ -97,6 +102,24 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
     let key = help::key_list::key_described_by(word, &app.view()).filter(|_| rest.is_empty());
     let key = key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
     format!("{fault}; {}{}", examples(app, verb), key.unwrap_or_default())
+}
+
+/// The `members` statement that does what a line such as `add s4 s5` or `remove s2 s3 s4` asks for.
+fn as_change_of_voters(app: &App, verb: &str, servers: &str) -> Option<String> {
+    let words = servers.split([' ', ',']).filter(|word| !word.is_empty() && *word != "and");
+    let named = words.map(|word| match typed_server::parse(word)? {
+        RequestTarget::Node(server) if server.0 <= NODES_MAX => Some(server),
+        _ => None,
+    });
+    let named: NodeSet = named.collect::<Option<_>>()?;
+    let voters = app.simulation.view().members().old_voters();
+    let voters = match verb {
+        "add" => voters.union(named),
+        "remove" => voters.difference(named),
+        _ => return None,
+    };
+    let statement = format!("members {}", voters.listed());
+    (named.len() > 1 && app.simulation.parse(&statement).is_ok()).then_some(statement)
 }
 
 /// Offers the statements of a verb's example that are possible now, or else says how the verb is used.

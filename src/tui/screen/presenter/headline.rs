@@ -52,7 +52,10 @@ pub(super) fn draw_headline(
         && view.shows().majority
         && let Some(tally) = view.first_candidate().and_then(|it| view.facts.votes(it))
     {
-        let _ = write!(status, "{} votes win ", tally.needed());
+        let _ = match tally.halves() {
+            Some([old, new]) => write!(status, "{} old + {} new win ", old.needed(), new.needed()),
+            None => write!(status, "{} votes win ", tally.needed()),
+        };
     }
     if offers_zoom {
         let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
@@ -158,7 +161,9 @@ fn headlines(
             ServerStatus::Alone(_) if length == WordingLength::Short => {
                 format!("{} {id} {}", signs.stale, view.minority_phrase(node))
             }
-            ServerStatus::Alone(_) if view.facts.is_in_minority(node) => {
+            ServerStatus::Alone(_)
+                if view.facts.is_in_minority(node) && !view.facts.reached(node).is_joint() =>
+            {
                 let count = view.facts.reached(node);
                 format!("{} {id} leads term {} in a minority, {count}", signs.stale, term(node))
             }

@@ -280,8 +280,11 @@ impl Keymap {
 
 /// Whether this verb has no key, but is offered by the menu.
 pub(crate) fn is_menu_only_verb(verb: &str) -> bool {
-    ["read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "wipe", "rot"]
-        .contains(&verb)
+    [
+        "read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "members", "wipe",
+        "rot",
+    ]
+    .contains(&verb)
 }
 
 /// A key's current meaning, or why it is unavailable. `None` if the key is not bound.

@@ -175,8 +175,11 @@ impl Sheet {
         self
     }
 
-    /// Adds a line such as `on  s1 s2  ▮▮▯·· 2 of 5, 3 needed`.
+    /// Adds a line such as `on  s1 s2  ▮▮▯·· 2 of 5, 3 needed`, or one for each set of a joint configuration.
     pub(crate) fn tally(&mut self, theme: &Theme, name: &str, tally: Tally) -> &mut Self {
+        if let Some([old, new]) = tally.halves() {
+            return self.tally(theme, "old voters", old).tally(theme, "new voters", new);
+        }
         let counts = format!("{} {tally}, {} needed", meter(theme, tally), tally.needed());
         let line = fact_line(theme, name, &tally.counted().listed(), &counts);
         self.rows.push(SheetRow::Line(line));
@@ -326,6 +329,14 @@ impl Sheet {
         } else {
             6
         }
+    }
+}
+
+/// The shortest form of a tally: `2/5`, or `2/3+2/5` for the old and the new voters.
+pub(crate) fn fractions(tally: Tally) -> String {
+    match tally.halves() {
+        Some([old, new]) => format!("{old:#}+{new:#}"),
+        None => format!("{tally:#}"),
     }
 }
 

@@ -296,6 +296,8 @@ fn stuck_entry_text(
             Some("stuck: on a majority, but unconfirmed".to_owned())
         } else if facts.is_stale_leader(server) {
             Some(format!("stuck: {} is stale", server.id()))
+        } else if let Some(sets) = facts.reached(server).lacking() {
+            Some(format!("stuck: no majority of {sets}"))
         } else if facts.is_in_minority(server) {
             Some("stuck: in a minority".to_owned())
         } else {
@@ -320,9 +322,13 @@ fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> St
         Some(ReadHold::Round { round, .. }) => view.facts.replies(node, round),
         _ => None,
     };
-    let Some(replies) = replies.map(Tally::of_others) else {
+    let Some(replies) = replies else {
         return "waits for a commit".to_owned();
     };
+    if replies.is_joint() {
+        return format!("waits: confirmed by {replies}");
+    }
+    let replies = replies.of_others();
     let received = count(replies.counted().len() as u64, "reply", "replies");
     format!("waits: has {received}{}", needs_text(view, replies))
 }
@@ -341,6 +347,9 @@ fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPositi
     if copies.is_enough() {
         return "waits for replies".to_owned();
     }
+    if copies.is_joint() {
+        return format!("waits: on {copies}");
+    }
     // Only voters' copies count. Say so if a non-voter has one too.
     let has_uncounted_copy = view.facts.held(entry) != copies.counted();
     let disks = match copies.counted().len() {
@@ -355,7 +364,7 @@ fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPositi
 }
 
 fn needs_text(view: &View<'_>, tally: Tally) -> String {
-    if view.shows().majority { format!(", needs {}", tally.needed()) } else { String::new() }
+    if view.shows().majority { format!(", needs {}", tally.needs()) } else { String::new() }
 }
 
 /// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.

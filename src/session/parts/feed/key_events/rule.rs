@@ -122,7 +122,9 @@ impl Rule<'_> {
             Event::Installed { .. } => (Kind::CatchUp, true),
             Event::Taken { .. } if self.is_in_repair(server) => (Kind::CatchUp, true),
             Event::Taken { first, last, .. } => (Kind::Other, self.has_write(server, first, last)),
-            Event::Appended { noop, .. } => (Kind::Other, !noop && self.is_users_step()),
+            Event::Appended { noop, joint, .. } => {
+                (Kind::Other, joint.0.is_some() || (!noop && self.is_users_step()))
+            }
             Event::Commit { from, to, by } => {
                 let is_leaders = matches!(by, CommitCause::Counted { .. });
                 (
