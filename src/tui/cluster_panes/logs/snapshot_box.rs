@@ -27,7 +27,8 @@ pub(super) struct SnapshotBox {
 }
 
 impl SnapshotBox {
-    /// The box before a server's log. A narrow box omits the store's contents, and then the word "snapshot".
+    /// The box before a server's log. A narrow box omits the store's contents, then its position, and only then
+    /// the word "snapshot".
     pub(super) fn of(view: &View<'_>, node: NodeView<'_>, width: u16) -> Self {
         let theme = view.theme;
         let LogPosition { index, term } = node.log().base();
@@ -41,10 +42,12 @@ impl SnapshotBox {
         }
         let sign = theme.signs.snapshot.to_string();
         wordings.extend([
-            (format!("{name} "), position.clone()),
+            (format!("{name} "), position),
             (format!("{name} "), format!("#{index} term {term}")),
-            (sign.clone(), position),
-            (sign.clone(), format!("#{index} term {term}")),
+            (format!("{name} "), format!("#{index} t{term}")),
+            (format!("{name} "), format!("t{term}")),
+            (name.to_owned(), " ".to_owned()),
+            (name.to_owned(), String::new()),
             (sign.clone(), format!("#{index} t{term}")),
         ]);
         let inner_width = width.saturating_sub(1);
