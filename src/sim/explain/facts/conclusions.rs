@@ -10,7 +10,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::{Role, RuleName, Tally};
-use crate::raft::transport::{Envelope, MessageKind, MessageNumber};
+use crate::raft::transport::{Envelope, InFlight, MessageKind, MessageNumber};
 use crate::sim::cluster::action::{MessageAction, MessageChoice, Pick};
 use crate::sim::cluster::event::{ClusterEvent, Fact, MessageSummary};
 use crate::sim::cluster::{Action, ClusterView, EventBuffer, NodeView};
@@ -41,6 +41,7 @@ impl Conclusion {
 }
 
 /// A leader reaches a majority in both directions and has committed all that it can, and those servers have caught up.
+/// What the user does next does not depend on a message that is about to arrive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Rest {
     pub(in crate::sim::explain) leader: NodeId,
@@ -79,10 +80,14 @@ impl Rest {
                 continue;
             }
             let follows = (node.leader(), node.hard_state().term) == (Some(id), term);
-            if !follows || !has_entry(node, last) || node.commit_index() < commit {
+            let has_caught_up = follows && has_entry(node, last) && node.commit_index() >= commit;
+            if !has_caught_up || awaits_reply(view, leader, node) {
                 return None;
             }
             servers.insert(node.id());
+        }
+        if view.messages_in_flight().any(|flight| is_about_to_lose_entries(view, flight)) {
+            return None;
         }
         let is_noop = leader.log().entry(last.index).is_some_and(|it| it.payload == Payload::Noop);
         let is_broken = |to| {
@@ -113,6 +118,28 @@ impl Rest {
             && facts.disturbance().is_none()
             && view.messages_in_flight().all(|flight| flight.due <= latest_arrival)
     }
+}
+
+/// Whether a leader has yet to hear that a learner or a new voter has caught up. Until then, it refuses to promote the
+/// learner, and would send the new voter its whole log again with the next write.
+fn awaits_reply(view: ClusterView<'_>, leader: NodeView<'_>, node: NodeView<'_>) -> bool {
+    let id = node.id();
+    let (matched, commit) = (leader.match_index(id), leader.commit_index());
+    let is_awaited = if leader.members().learners.contains(id) {
+        matched < commit || leader.raft().is_some_and(|raft| raft.check_caught_up(id).is_err())
+    } else {
+        id.0 > view.setup().nodes && matched == Index::ZERO && commit > Index::ZERO
+    };
+    is_awaited && node.syncs()
+}
+
+/// Whether a message has entries, and is due in this tick at a server that is down. If that server restarted first, it
+/// would get entries that were sent while it was down.
+fn is_about_to_lose_entries(view: ClusterView<'_>, flight: &InFlight) -> bool {
+    flight.due <= view.now()
+        && flight.is_deliverable()
+        && matches!(flight.envelope.message.kind(), MessageKind::Append | MessageKind::Snapshot)
+        && view.node(flight.envelope.to).is_some_and(|node| !node.is_up())
 }
 
 /// A message in flight that would make its receiver delete entries.
