@@ -20,7 +20,7 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
     let all_voters = old_copies.voters().union(new_copies.voters());
     let only_learners_change = old_copies.voters() == new_copies.voters();
     let lines = if only_learners_change {
-        [copies_line(view, "voters", new_copies, all_voters), learners_line(view, leader)]
+        [copies_line(view, "copies", new_copies, all_voters), learners_line(view, leader)]
     } else {
         [
             copies_line(view, "before", old_copies, all_voters),

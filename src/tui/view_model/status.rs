@@ -108,14 +108,23 @@ impl<'a> View<'a> {
         self.leading_candidates().first().copied()
     }
 
-    /// The candidates of the highest term that has any, the one with the most votes first.
+    /// The candidates of the highest term that has any, the one with the most votes first. Those that have missed their
+    /// removal count only if there are no others.
     pub(crate) fn leading_candidates(&self) -> Vec<NodeView<'a>> {
         let mut candidates: Vec<_> =
             self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate)).collect();
+        if !candidates.iter().all(|node| self.has_missed_removal(*node)) {
+            candidates.retain(|node| !self.has_missed_removal(*node));
+        }
         let term = candidates.iter().map(|node| node.hard_state().term).max();
         candidates.retain(|node| Some(node.hard_state().term) == term);
         candidates.sort_by_key(|node| Reverse(self.vote_count(*node)));
         candidates
+    }
+
+    /// Whether a server counts votes among voters that no longer include it, and that may be shown.
+    pub(crate) fn has_missed_removal(&self, node: NodeView<'_>) -> bool {
+        self.shows().viewpoint.is_none() && self.facts.has_missed_removal(node)
     }
 
     /// The number of votes that count for a server.

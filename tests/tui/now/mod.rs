@@ -116,8 +116,8 @@ fn with_intact_disks_it_predicts_a_repair_with_or_without_timers() {
 }
 
 #[test]
-fn with_a_rule_off_or_other_members_it_names_the_leader_and_the_candidates() {
-    for fault in ["break majority", "add s4; tick 20", "remove s3"] {
+fn with_a_rule_off_or_unsettled_members_it_names_the_leader_and_the_candidates() {
+    for fault in ["break majority", "isolate s3; add s4; tick 5", "remove s3"] {
         let mut window = after(3, "elect s1; settle");
         window.line(fault).line("settle");
         let text = now_lines(&window.frame()).join(" ");

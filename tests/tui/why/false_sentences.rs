@@ -483,8 +483,8 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; elect s1; settle; learner s4",
         "frame",
-        &["voters 1 of 3, needs 2", "learners s4"],
-        &["before"],
+        &["copies 1 of 3, needs 2", "learners s4"],
+        &["before", "voters 1 of 3"],
     ),
     case(
         "cluster 3; elect s1; settle; break config-when-appended; add s4",

@@ -23,7 +23,8 @@ use crate::sim::explain::facts::election::Election;
 use crate::sim::explain::weight::is_worth_reporting;
 use crate::sim::explain::why::{self, Answer, Reason, WhyQuestion};
 use crate::sim::explain::wording::{
-    Circumstances, OnCopy, describe, explain_in, is_circumstance, processes,
+    Circumstances, OnCopy, describe, explain_in, form_after_wipe, is_circumstance,
+    is_restart_after_wipe, processes,
 };
 use crate::sim::play::print::statement_text;
 use crate::sim::play::run::Run;
@@ -74,10 +75,12 @@ impl<'a> Explainer<'a> {
 
     /// The form of the reason for an event that the user has caused. Any other event counts as having its own reason.
     pub(crate) fn form_of_user_reason(self, event: &ClusterEvent) -> ReasonForm {
-        if self.is_caused_by_user(event) && event.off.is_none() {
-            event.fact.reason_form()
-        } else {
+        if !self.is_caused_by_user(event) || event.off.is_some() {
             ReasonForm::Own
+        } else if is_restart_after_wipe(event, self.history.feed().contiguous_before(event.id)) {
+            form_after_wipe(Wording::ONE)
+        } else {
+            event.fact.reason_form()
         }
     }
 

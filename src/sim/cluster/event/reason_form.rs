@@ -18,7 +18,7 @@ pub(crate) enum ReasonForm {
 }
 
 impl ReasonForm {
-    pub(super) fn with_cause(self, cause: String) -> String {
+    pub(crate) fn with_cause(self, cause: String) -> String {
         match self {
             Self::CauseAnd(consequence) => format!("{cause}; {consequence}"),
             Self::Own | Self::Cause => cause,

@@ -3,6 +3,7 @@
 
 use super::Facts;
 use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::Role;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use std::fmt;
 
@@ -60,7 +61,7 @@ impl fmt::Display for SlowRoundTrip {
 }
 
 impl Facts<'_> {
-    /// Whether the cluster runs Raft with all of its rules, election timers, its original members and sound disks.
+    /// Whether the cluster runs Raft with all of its rules, election timers, settled members and sound disks.
     pub(crate) fn is_standard_raft(&self) -> bool {
         let has_timers = self.view.setup().node.election_ticks.is_some();
         self.has_standard_quorum() && has_timers && self.has_intact_disks()
@@ -71,9 +72,25 @@ impl Facts<'_> {
             && self.view.nodes().all(|node| !node.has_lost_disk() && node.damage().is_none())
     }
 
-    /// Whether all rules are on, and a majority means more than half of all servers.
+    /// Whether all rules are on, and a majority means the same to every server that can act on it.
     pub(crate) fn has_standard_quorum(&self) -> bool {
-        self.view.rules().all_hold() && self.has_original_members()
+        self.view.rules().all_hold()
+            && self.reach.members().joint.is_none()
+            && (self.has_original_members() || self.has_settled_members())
+    }
+
+    /// Whether the latest configuration is committed, every member that is up has it, and no other server can campaign.
+    fn has_settled_members(&self) -> bool {
+        let latest = self.reach.members();
+        let is_settled = |node: NodeView<'_>| match node.raft() {
+            None => true,
+            Some(raft) if latest.all().contains(node.id()) => raft.members() == latest,
+            Some(raft) => {
+                matches!(raft.role(), Role::Follower | Role::Learner)
+                    && raft.may_campaign().is_err()
+            }
+        };
+        self.committed_members() == Some(latest) && self.view.nodes().all(is_settled)
     }
 
     /// Whether no server has ever been added or removed. A refused removal does not count.

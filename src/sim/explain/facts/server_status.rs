@@ -103,6 +103,22 @@ impl Facts<'_> {
         is_removed
     }
 
+    /// Whether a server's removal is committed, but its own log still has it as a voter. It cannot win, because the others
+    /// have a later configuration in their logs.
+    pub(crate) fn has_missed_removal(&self, node: NodeView<'_>) -> bool {
+        node.raft().is_some_and(|raft| raft.members().voters.contains(node.id()))
+            && self.is_removed(node.id())
+    }
+
+    /// Whether a member has restarted after losing its disk, and has got nothing back yet.
+    pub(crate) fn has_forgotten_all(&self, node: NodeView<'_>) -> bool {
+        node.has_lost_disk()
+            && node.is_up()
+            && node.log().last_index() == Index::ZERO
+            && (node.hard_state() == HardState::default() || self.committed() > Index::ZERO)
+            && self.reach.members().all().contains(node.id())
+    }
+
     /// Whether a server was never added, or its addition was overwritten before it was committed.
     pub(crate) fn is_not_added(&self, id: NodeId) -> bool {
         let latest = self.reach.members().all();

@@ -5,7 +5,7 @@ use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::words::Actor;
 use crate::raft::node::{Event, RuleName};
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, RequestId};
+use crate::sim::cluster::event::{ClusterEvent, CrashKind, EventId, Fact, RequestId};
 use crate::sim::cluster::{ClusterView, NodeView};
 
 pub(crate) type Events<'a> = Box<dyn Iterator<Item = &'a ClusterEvent> + 'a>;
@@ -144,6 +144,19 @@ pub(super) fn had_voted_for(
     let own_events = run.events_before(event.id).filter(|it| it.node == event.node);
     let state = own_events.filter(|it| !keeps_vote(it)).find_map(hard_state_after);
     Some(state.or_else(|| run.initial_hard_state(event.node?))?.vote == Some(candidate))
+}
+
+/// Whether an event is a server's first restart after it lost its disk. `earlier` has the events before it, newest first.
+pub(crate) fn is_restart_after_wipe<'a>(
+    event: &ClusterEvent,
+    earlier: impl Iterator<Item = &'a ClusterEvent>,
+) -> bool {
+    let mut own_facts = earlier.filter(|it| it.node == event.node).map(|it| &it.fact);
+    matches!(event.fact, Fact::Restarted { hard_state, .. } if hard_state == HardState::default())
+        && matches!(
+            own_facts.find(|it| matches!(it, Fact::Crashed { .. } | Fact::Restarted { .. })),
+            Some(Fact::Crashed { how: CrashKind::Wiped })
+        )
 }
 
 /// Whether two events happened on the same server in the same tick, for the same cause.

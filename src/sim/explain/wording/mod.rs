@@ -24,15 +24,20 @@ use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDen
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
-use crate::sim::cluster::event::clauses::{answered_with, asked_to_with};
+use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since};
+use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
-pub(crate) use circumstances::{Circumstances, Events, OnCopy, are_in_same_step, is_circumstance};
+pub(crate) use circumstances::{
+    Circumstances, Events, OnCopy, are_in_same_step, is_circumstance, is_restart_after_wipe,
+};
 use circumstances::{earlier_in_step, had_voted_for};
 use disk_write::DiskWrite;
 pub(crate) use refusals::ShortReason;
 
 /// The most voters that a win lists by name.
 const VOTERS_NAMED_MAX: usize = 7;
+/// What a server has forgotten with its disk.
+const FORGOTTEN: &str = "votes and entries, which Raft does not allow";
 
 /// All forms of an event's wording.
 pub(crate) struct Description {
@@ -166,6 +171,9 @@ fn main_clause(
         Fact::Copied { .. } => {
             run.message_name(event).map(|name| format!("a second copy of {name} is in flight"))
         }
+        Fact::Restarted { .. } if is_restart_after_wipe(event, run.events_before(event.id)) => {
+            Some(format!("restart{} with an empty disk", wording.s))
+        }
         Fact::Written { .. } => DiskWrite::of(event, run, wording)
             .map(|write| format!("{} writing {} to disk", wording.is, write.content)),
         // Name the sender, or the new entry could be mistaken for the deleted one.
@@ -188,6 +196,12 @@ fn main_clause(
         _ => None,
     };
     clause.map_or(declared, |clause| sentence(clause, ""))
+}
+
+/// The reason for a server's [first restart after it lost its disk](is_restart_after_wipe).
+pub(crate) fn form_after_wipe(wording: Wording) -> ReasonForm {
+    let subject = wording.of("it has forgotten its", "they have forgotten their");
+    ReasonForm::CauseAnd(format!("{subject} {FORGOTTEN}").into())
 }
 
 fn term_now(event: &ClusterEvent, run: &dyn Circumstances) -> Option<Term> {
@@ -231,6 +245,9 @@ fn reason_in(
             if run.cluster()?.setup().node.backtrack == Backtrack::One && to >= from.prev() =>
         {
             format!("{peer} rejected prevLogIndex {}", from.prev())
+        }
+        Fact::Restarted { .. } if is_restart_after_wipe(event, run.events_before(event.id)) => {
+            form_after_wipe(wording).with_cause(since(event.cause, wording.actor))
         }
         Fact::Asked { request, .. } if run.request(request).is_some() => {
             format!("a client sent this request ({request})")

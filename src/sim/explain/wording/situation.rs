@@ -2,9 +2,9 @@
 //!
 //! Later sentences are left out if there is no room, so none may depend on a later one.
 
-use super::Circumstances;
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
 use super::removed::describe_suffix;
+use super::{Circumstances, FORGOTTEN};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, Payload};
 use crate::raft::node::event::words::{count, entries, joined};
@@ -18,6 +18,8 @@ use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
+/// Follows the name of a server that [has missed its removal](Facts::has_missed_removal).
+pub(crate) const MISSED_REMOVAL: &str = "was removed, and does not know it";
 
 /// What the sentences depend on, besides the situation.
 pub(crate) struct SituationContext<'a> {
@@ -35,6 +37,15 @@ pub(crate) fn sentences(
     naming: Naming,
 ) -> Vec<String> {
     let mut sentences = describe_situation(context, situation, naming);
+    let wiped = context.facts.servers_where(|node| context.facts.has_forgotten_all(node));
+    if !wiped.is_empty() {
+        let (has, its) = if wiped.len() == 1 { ("has", "its") } else { ("have", "their") };
+        let sentence = format!("{} {has} forgotten {its} {FORGOTTEN}.", joined(wiped));
+        match situation {
+            Situation::Restarted(node) if wiped.contains(node.id()) => sentences = vec![sentence],
+            _ => sentences.insert(0, sentence),
+        }
+    }
     let leaders = context.facts.servers_where(|node| node.role() == Some(Role::Leader));
     let is_named = |id: NodeId| {
         let name = id.to_string();
@@ -114,11 +125,11 @@ fn describe_situation(
             let write = entry.map_or("each write".to_owned(), |it| name_write(context, it, naming));
             vec![
                 format!("{} copies {write} to the others.", reached.server()),
-                commit_rule(reached),
+                commit_rule(context, reached),
             ]
         }
         Situation::Copied { reached, entry, holders } => {
-            describe_copied(reached, &name_write(context, entry, naming), holders)
+            describe_copied(context, reached, &name_write(context, entry, naming), holders)
         }
         Situation::MinorityLeader { reached, successor, .. } => {
             describe_minority_leader(context, reached, successor)
@@ -216,12 +227,17 @@ fn describe_led(
         LeaderNews::Committed { entry, is_known_to_some } => {
             return describe_commit(context, id, entry, is_known_to_some, naming);
         }
-        LeaderNews::Agreed => format!("{id} leads term {term}, and all servers agree."),
+        LeaderNews::Agreed => {
+            let member_count = context.facts.reach.members().all().len();
+            let has_others = member_count < context.facts.view.node_count();
+            let all = if has_others { "members" } else { "servers" };
+            format!("{id} leads term {term}, and all {all} agree.")
+        }
         LeaderNews::Idle => format!("{id} leads term {term}."),
     }];
     if reached.counted() != reached.voters() {
-        sentences
-            .push(format!("With {} up, it still has a majority.", reached.with_noun("servers")));
+        let server = voter_noun(context, reached);
+        sentences.push(format!("With {reached} {server}s up, it still has a majority."));
     }
     if has_timers {
         sentences.push("Its heartbeats restart the election timers.".to_owned());
@@ -290,9 +306,17 @@ fn describe_conflict(
     Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
 }
 
-fn describe_copied(reached: Tally, write: &str, holders: NodeSet) -> Vec<String> {
+fn describe_copied(
+    context: &SituationContext<'_>,
+    reached: Tally,
+    write: &str,
+    holders: NodeSet,
+) -> Vec<String> {
     let others = count(holders.len() as u64 - 1, "other server", "other servers");
-    vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
+    vec![
+        format!("{} has copied {write} to {others}.", reached.server()),
+        commit_rule(context, reached),
+    ]
 }
 
 fn describe_old_entries(context: &SituationContext<'_>, leader: NodeView<'_>) -> Vec<String> {
@@ -385,7 +409,9 @@ fn describe_disturbed(
                 Some(format!("{} is handing its leadership to {to}.", it.id()))
             });
             let leader = leader.or(reached.map(|it| format!("{} is paused.", it.server())));
-            return transfers.chain(leader).chain(candidacies).collect();
+            let removals =
+                context.facts.view.nodes().filter_map(|it| describe_removal(context, it));
+            return transfers.chain(leader).chain(removals).chain(candidacies).collect();
         }
         Disturbance::SlowRoundTrip(round_trip) => format!("A {round_trip}."),
         Disturbance::Paused(id) => format!("{id} is paused."),
@@ -402,6 +428,19 @@ fn describe_disturbed(
         }
     };
     [fault].into_iter().chain(leader).collect()
+}
+
+/// The sentence about a removed server that can still campaign.
+fn describe_removal(context: &SituationContext<'_>, node: NodeView<'_>) -> Option<String> {
+    let id = node.id();
+    node.raft()?.may_campaign().ok()?;
+    if context.facts.has_missed_removal(node) {
+        return Some(format!("{id} {MISSED_REMOVAL}."));
+    }
+    context
+        .facts
+        .is_removed(id)
+        .then(|| format!("{id} does not know that its removal is committed."))
 }
 
 /// `New messages to s1 are lost.` Returns `None` unless that covers all faulty links.
@@ -439,25 +478,26 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     ]
 }
 
-fn commit_rule(voters: Tally) -> String {
-    format!(
-        "It commits the entry once it knows that {} have it.",
-        majority_text(voters.of(NodeSet::EMPTY))
-    )
+fn commit_rule(context: &SituationContext<'_>, voters: Tally) -> String {
+    let noun = if context.facts.are_all_servers_voters(voters) { "" } else { " voters" };
+    format!("It commits the entry once it knows that {}{noun} have it.", majority_text(voters))
 }
 
 fn describe_largest_group(context: &SituationContext<'_>, largest: Tally) -> String {
-    let is_everyone = largest.counted() == context.facts.servers_where(NodeView::is_up);
+    let is_everyone = largest == largest.of(context.facts.servers_where(NodeView::is_up));
+    let server = voter_noun(context, largest);
     match largest.counted().len() {
-        0 => "All servers are down.".to_owned(),
-        _ if largest.is_joint() => {
-            format!("{} reaches {largest}, and needs {}.", largest.server(), largest.needs())
-        }
-        1 if is_everyone => format!("Only {largest} servers is up."),
-        1 => "No server can reach another.".to_owned(),
-        _ if is_everyone => format!("Only {largest} servers are up."),
-        _ => format!("The largest group has {largest} servers."),
+        0 => format!("All {server}s are down."),
+        1 if is_everyone => format!("Only {largest} {server}s is up."),
+        1 => format!("No {server} can reach another."),
+        _ if is_everyone => format!("Only {largest} {server}s are up."),
+        _ => format!("The largest group has {largest} {server}s."),
     }
+}
+
+/// What a tally counts: `server`, or `voter` if some servers have no vote.
+fn voter_noun(context: &SituationContext<'_>, tally: Tally) -> &'static str {
+    if context.facts.are_all_servers_voters(tally) { "server" } else { "voter" }
 }
 
 /// `3 of 5: a majority`, or `3 of the new voters`.

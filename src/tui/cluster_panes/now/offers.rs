@@ -348,14 +348,14 @@ fn steps_to_repair(view: &View<'_>, divergence: Divergence<'_>) -> Vec<Offer> {
 /// Returns a split that leaves the leader in a minority, in the form that the prompt accepts: `12|345`.
 pub(crate) fn minority_split(view: &View<'_>) -> Option<String> {
     let leader = view.facts.leader?.id();
-    let node_count = view.cluster.node_count() as u64;
-    let size = (node_count - 1) / 2;
+    let voters: Vec<_> = view.facts.reach.members().voters.iter().collect();
+    let size = voters.len().saturating_sub(1) / 2;
     if size == 0 {
         return None;
     }
-    let last = leader.0.max(size);
-    let minority = NodeSet::first(last).difference(NodeSet::first(last - size));
-    let majority = NodeSet::first(node_count).difference(minority);
+    let end = (voters.iter().position(|it| *it == leader)? + 1).max(size);
+    let minority: NodeSet = voters[end - size..end].iter().copied().collect();
+    let majority = NodeSet::first(view.cluster.node_count() as u64).difference(minority);
     let digits = |group: NodeSet| group.iter().map(|id| id.0.to_string()).collect::<String>();
     Some(format!("{}|{}", digits(minority), digits(majority)))
 }

@@ -1,6 +1,7 @@
 //! The candidates in the top line: those of the highest term, with their votes.
 
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::wording::situation::MISSED_REMOVAL;
 use crate::tui::view_model::View;
 
 /// Returns the ways to name the candidates, longest first. The last one has only the leading candidate's name. Empty if
@@ -9,6 +10,10 @@ pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
     let candidates = view.leading_candidates();
     let Some(first) = candidates.first() else { return Vec::new() };
     let sign = view.theme.signs.candidate;
+    if view.has_missed_removal(*first) {
+        let name = format!("{sign} {}", first.id());
+        return vec![format!("{name} {MISSED_REMOVAL}"), format!("{name} was removed"), name];
+    }
     let candidacies: Vec<_> = candidates.iter().map(|node| view.candidacy(*node)).collect();
     let mut wordings = vec![format!("{sign} {}", candidacies.join(", "))];
     let count_after = |named: usize| match candidates.len() - named {

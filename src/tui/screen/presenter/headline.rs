@@ -50,7 +50,8 @@ pub(super) fn draw_headline(
     }
     if view.frame.scene() == Some(Scene::Election)
         && view.shows().majority
-        && let Some(tally) = view.first_candidate().and_then(|it| view.facts.votes(it))
+        && let Some(candidate) = view.first_candidate().filter(|it| !view.has_missed_removal(*it))
+        && let Some(tally) = view.facts.votes(candidate)
     {
         let _ = match tally.halves() {
             Some([old, new]) => write!(status, "{} old + {} new win ", old.needed(), new.needed()),

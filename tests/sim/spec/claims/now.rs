@@ -2,6 +2,7 @@
 //! they say of the future is tried on a copy of the run. A sentence that describes something as in progress is false once
 //! that is over. A sentence that has no judge fails the test.
 
+use super::super::ids::Ids;
 use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::numbers;
@@ -16,11 +17,12 @@ use granary::cluster::{
 };
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
-use granary::log::wire::decode_command;
+use granary::log::wire::{decode_command, members_of};
 use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
 use granary::tui::screen::draw::draw;
+use std::cmp::Reverse;
 
 pub const NOW: &str = "sentence of Now";
 /// Only a run that begins with a candidate has this sentence.
@@ -52,9 +54,9 @@ type Judge = fn(&Moment<'_>, &[u64]) -> bool;
 
 /// Each sentence, with `N` for a number, `sN` also for a list of servers, and `W` for a write.
 const SENTENCES: &[(&str, Judge)] = &[
-    ("All servers are down", |m, _| m.up().count() == 0),
-    ("Only N of N servers is up", |m, n| n == [1, m.size()] && m.up().count() == 1),
-    ("Only N of N servers are up", |m, n| n == [m.up().count() as u64, m.size()]),
+    ("All servers are down", |m, _| m.up_voters() == 0),
+    ("Only N of N servers is up", |m, n| n == [1, m.size()] && m.up_voters() == 1),
+    ("Only N of N servers are up", |m, n| n == [m.up_voters(), m.size()]),
     ("No server can reach another", |m, _| m.best_reach() == 1),
     ("The largest group has N of N servers", |m, n| n == [m.best_reach(), m.size()]),
     ("Without a majority, a new write cannot be committed", |m, _| {
@@ -199,7 +201,9 @@ const SENTENCES: &[(&str, Judge)] = &[
         let is_overdue = |s: &Server| {
             let own = (s.commit + 1..=s.memory.last_index())
                 .find(|index| s.memory.term_at(*index) == Some(s.term()));
-            own.is_some_and(|index| s.holders(index).len() as u64 >= m.majority())
+            own.is_some_and(|index| {
+                s.holders(index).iter().filter(|id| m.is_voter(**id)).count() as u64 >= m.majority()
+            })
         };
         n.ends_with(&[m.majority(), m.size()])
             && !m.eventually_holds("tick 8", |spec| leaders(spec).any(is_overdue))
@@ -238,7 +242,7 @@ const SENTENCES: &[(&str, Judge)] = &[
             })
     }),
     ("With N of N servers up, it still has a majority", |m, n| {
-        let up = m.up().count() as u64;
+        let up = m.up_voters();
         m.leads(n[0]) && n.ends_with(&[up, m.size()]) && up < m.size()
     }),
     ("It takes new writes, but cannot commit them", |m, n| {
@@ -247,12 +251,13 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("There is no leader to send heartbeats", |m, _| m.leaders().count() == 0),
     ("So the election timers run down", |m, _| {
         let left = |s: &Server| s.timer.expect("a timer").0;
-        let ticks = m.up().map(left).min().expect("a server") - 1;
+        let timed = || m.up().filter(|s| m.is_voter(s.id));
+        let ticks = timed().map(left).min().expect("a server") - 1;
         // Within a tick, some servers have had theirs already.
         let expected = ticks.saturating_sub(m.run.view().is_mid_tick().into())..=ticks;
         let has_run = |spec: &Spec| {
             let passed = |s: &Server| left(s).checked_sub(left(&spec.servers[&s.id]));
-            m.up().all(|s| passed(s).is_some_and(|passed| expected.contains(&passed)))
+            timed().all(|s| passed(s).is_some_and(|passed| expected.contains(&passed)))
         };
         ticks == 0 || m.eventually_holds(&format!("tick {ticks}"), has_run)
     }),
@@ -276,23 +281,18 @@ const SENTENCES: &[(&str, Judge)] = &[
         };
         m.leads(n[0])
             && m.names_entry(n[0], s.commit)
-            && m.truth.servers_where(has_it).len() as u64 >= m.majority()
+            && m.truth.servers_where(|s| m.is_voter(s.id) && has_it(s)).len() as u64 >= m.majority()
     }),
     ("The followers do not know yet", |m, n| {
-        m.up().all(|s| s.id == n[0] || s.commit < m.s(n[0]).commit)
+        m.up_members().all(|s| s.id == n[0] || s.commit < m.s(n[0]).commit)
     }),
     ("Not all followers know yet", |m, n| {
         let knows = |s: &Server| s.commit >= m.s(n[0]).commit;
-        m.up().any(|s| s.id != n[0] && knows(s)) && !m.up().all(knows)
+        m.up_members().any(|s| s.id != n[0] && knows(s)) && !m.up_members().all(knows)
     }),
     ("sN leads term N", |m, n| m.leads(n[0]) && m.s(n[0]).term() == n[1]),
     ("sN leads term N, and all servers agree", |m, n| {
-        let leader = m.s(n[0]);
-        let agrees = |s: &Server| {
-            (s.term(), s.commit, &s.store) == (n[1], leader.memory.last_index(), &leader.store)
-                && s.memory.log == leader.memory.log
-        };
-        m.leads(n[0]) && m.up().filter(|s| agrees(s)).count() as u64 == m.size()
+        m.truth.spec.servers.values().all(|s| agrees(m, n, s))
     }),
     ("Its heartbeats restart the election timers", restarts_timers),
     ("A round trip (up to N ticks) can take longer than the election timeout (N-N)", is_too_slow),
@@ -319,7 +319,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("Some links are cut, but it is not a clean split", |m, _| {
         let cut = &m.truth.spec.cut;
         let is_linked = |a: u64, b: u64| !cut.contains(&(a, b)) || !cut.contains(&(b, a));
-        cut.iter().any(|(a, b)| (1..=m.size()).any(|via| is_linked(*a, via) && is_linked(via, *b)))
+        cut.iter().any(|(a, b)| m.ids().any(|via| is_linked(*a, via) && is_linked(via, *b)))
     }),
     ("sN acts as leader, and reaches N of N", |m, n| {
         m.counts_links(n, |id, to| m.delivers(id, to))
@@ -348,6 +348,18 @@ const IRREGULAR_SENTENCES: &[(&str, Judge)] = &[
         let [id, to] = n[n.len() - 2..] else { return false };
         m.leaders().any(|s| s.id == id && s.transfer == Some(to))
     }),
+    ("sN was removed, and does not know it", |m, n| {
+        let s = m.s(n[n.len() - 1]);
+        s.up && s.voters.contains(&s.id) && !m.truth.is_committed_member(NodeId(s.id))
+    }),
+    ("sN does not know that its removal is committed", |m, n| {
+        let s = m.s(n[n.len() - 1]);
+        s.up && s.commit < s.changed_at && !m.truth.is_committed_member(NodeId(s.id))
+    }),
+    ("sN leads term N, and all members agree", |m, n| {
+        let mut members = m.truth.spec.servers.values().filter(|s| m.is_member(s.id));
+        members.all(|s| agrees(m, n, s))
+    }),
     ("sN acts as leader", |m, n| m.truth.leader().is_some_and(|s| n.ends_with(&[s.id]))),
     ("sN is a candidate in term N", |m, n| {
         let [id, term] = n[n.len() - 2..] else { return false };
@@ -375,6 +387,15 @@ const STALL_SENTENCES: &[(&str, Judge)] = &[
     }),
 ];
 
+/// Whether a server is up, and has applied the whole log of the leader that the numbers name.
+fn agrees(m: &Moment<'_>, n: &[u64], s: &Server) -> bool {
+    let leader = m.s(n[0]);
+    m.leads(n[0])
+        && s.up
+        && (s.term(), s.commit, &s.store) == (n[1], leader.memory.last_index(), &leader.store)
+        && s.memory.log == leader.memory.log
+}
+
 fn is_in_earlier_term(m: &Moment<'_>, n: &[u64]) -> bool {
     let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
     m.leaders().any(|s| s.id == n[0] && s.term() < n[1])
@@ -391,7 +412,8 @@ fn is_in_minority(m: &Moment<'_>, n: &[u64]) -> bool {
 
 /// Every follower's timer goes up again while it follows this leader, unless an election comes first.
 fn restarts_timers(m: &Moment<'_>, n: &[u64]) -> bool {
-    let mut timers: Vec<_> = m.up().filter(|s| s.id != n[0]).map(|s| (s.id, s.timer)).collect();
+    let mut timers: Vec<_> =
+        m.up().filter(|s| s.id != n[0] && m.is_voter(s.id)).map(|s| (s.id, s.timer)).collect();
     m.eventually_holds("tick 40", |spec| {
         timers.retain_mut(|(id, previous)| {
             let s = &spec.servers[id];
@@ -493,6 +515,8 @@ struct Moment<'a> {
     truth: &'a Truth,
     /// The write that the text names, if any.
     write: &'a str,
+    /// The latest voters and learners: the leader's, or else those of the most up-to-date log.
+    members: (Ids, Ids),
 }
 
 impl Moment<'_> {
@@ -508,8 +532,29 @@ impl Moment<'_> {
         leaders(&self.truth.spec)
     }
 
+    fn ids(&self) -> impl Iterator<Item = u64> {
+        self.truth.spec.servers.keys().copied()
+    }
+
+    fn is_voter(&self, id: u64) -> bool {
+        self.members.0.contains(&id)
+    }
+
+    fn is_member(&self, id: u64) -> bool {
+        self.is_voter(id) || self.members.1.contains(&id)
+    }
+
+    fn up_members(&self) -> impl Iterator<Item = &Server> {
+        self.up().filter(|s| self.is_member(s.id))
+    }
+
+    fn up_voters(&self) -> u64 {
+        self.up().filter(|s| self.is_voter(s.id)).count() as u64
+    }
+
+    /// The number of voters.
     fn size(&self) -> u64 {
-        self.truth.spec.servers.len() as u64
+        self.members.0.len() as u64
     }
 
     fn majority(&self) -> u64 {
@@ -522,7 +567,7 @@ impl Moment<'_> {
     }
 
     fn others(&self, id: u64) -> impl Iterator<Item = u64> {
-        (1..=self.size()).filter(move |other| *other != id)
+        self.ids().filter(move |other| *other != id)
     }
 
     /// Whether every new message in this direction is lost.
@@ -544,14 +589,15 @@ impl Moment<'_> {
     /// Whether the numbers end with the leader, the running servers to which it is linked in this way, and the size.
     fn counts_links(&self, numbers: &[u64], is_linked: impl Fn(u64, u64) -> bool) -> bool {
         let [.., id, count, size] = *numbers else { return false };
-        let linked = || self.up().filter(|s| !s.paused && is_linked(id, s.id));
+        let linked =
+            || self.up().filter(|s| !s.paused && self.is_voter(s.id) && is_linked(id, s.id));
         self.truth.leader().is_some_and(|s| s.id == id)
             && (count, size) == (linked().count() as u64, self.size())
             && linked().all(|s| s.id == id || !(self.holds(id, s.id) || self.holds(s.id, id)))
     }
 
     fn reach(&self, id: u64) -> u64 {
-        self.up().filter(|s| self.can_talk(id, s.id)).count() as u64
+        self.up().filter(|s| self.is_voter(s.id) && self.can_talk(id, s.id)).count() as u64
     }
 
     fn best_reach(&self) -> u64 {
@@ -565,7 +611,7 @@ impl Moment<'_> {
     /// Whether a later term has had a leader, or a majority is in a later term.
     fn is_stale(&self, id: u64) -> bool {
         let term = self.s(id).term();
-        let ahead = self.truth.servers_where(|s| image(s).term > term);
+        let ahead = self.truth.servers_where(|s| self.is_voter(s.id) && image(s).term > term);
         self.truth.spec.last_won_term > term || ahead.len() as u64 >= self.majority()
     }
 
@@ -700,6 +746,9 @@ impl Moment<'_> {
 
     fn names_entry(&self, id: u64, index: u64) -> bool {
         let payload = &self.s(id).memory.entry(index).expect("it has the entry").payload;
+        if members_of(payload).is_some() {
+            return self.write.contains('s') && self.write != "its no-op";
+        }
         let name = decode_command(payload).map_or("no-op".to_owned(), |command| {
             command.in_brief(|bytes| String::from_utf8_lossy(bytes).into_owned())
         });
@@ -754,11 +803,17 @@ impl Moment<'_> {
 }
 
 pub fn actions(simulation: &Simulation, line: &str) -> Vec<Action> {
-    let statements = simulation.parse(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-    let actions = statements.into_iter().filter_map(|statement| match statement.what {
-        Instruction::Act { action, .. } => Some(action),
-        _ => None,
-    });
+    // Queued actions do not tell the parser of the servers that they start.
+    let view = simulation.view();
+    let added = view.setup().nodes + 1..=view.node_count() as u64;
+    let additions: Vec<_> = added.map(|id| format!("add s{id}; ")).collect();
+    let parsed = simulation.parse(&(additions.concat() + line));
+    let statements = parsed.unwrap_or_else(|error| panic!("{line}: {error}"));
+    let actions =
+        statements.into_iter().skip(additions.len()).filter_map(|statement| match statement.what {
+            Instruction::Act { action, .. } => Some(action),
+            _ => None,
+        });
     actions.collect()
 }
 
@@ -780,6 +835,22 @@ fn pattern_of(sentence: &str) -> String {
         }
     }
     pattern
+}
+
+/// The pattern whose judge also judges a sentence about voters. Fails if the sentence calls the voters servers.
+fn with_voters_as_servers(pattern: &str) -> Result<String, String> {
+    let is_wrong =
+        ["of N servers", "All servers", "No server can"].iter().any(|it| pattern.contains(it));
+    demand!(!is_wrong, "`{pattern}` counts only the voters");
+    Ok(pattern.replace("N voters have", "N have").replace("voter", "server"))
+}
+
+fn latest_members(truth: &Truth) -> (Ids, Ids) {
+    let mut newest_first: Vec<_> = truth.spec.servers.values().collect();
+    newest_first.sort_by_key(|s| Reverse((image(s).last_term(), image(s).last_index())));
+    let leader = truth.leader().filter(|s| !truth.lacks_committed(s));
+    let mut members = leader.into_iter().chain(newest_first).map(|s| truth.members(s));
+    members.find(|(voters, _)| !voters.is_empty()).unwrap_or_default()
 }
 
 pub fn check(
@@ -809,11 +880,19 @@ pub fn check(
         deletions::check_doomed(situation, run).map_err(|why| format!("{why}, in `{shown}`"))?;
     let write = write_in(&shown);
     let text = write.map_or(shown.clone(), |write| shown.replacen(write, "W", 1));
-    let moment =
-        Moment { simulation, run, truth, write: write.unwrap_or_default().trim_matches('"') };
+    let write = write.unwrap_or_default().trim_matches('"');
+    let moment = Moment { simulation, run, truth, write, members: latest_members(truth) };
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);
+        if pattern.ends_with("votes and entries, which Raft does not allow") {
+            let is_blank =
+                |id: &u64| moment.has_restarted(*id) && moment.s(*id).memory.log.is_empty();
+            demand!(numbers(sentence).iter().all(is_blank), "`{sentence}` is false");
+            continue;
+        }
+        let has_non_voters = moment.ids().any(|id| !moment.is_voter(id));
+        let pattern = if has_non_voters { with_voters_as_servers(&pattern)? } else { pattern };
         let mut judges = SENTENCES
             .iter()
             .chain(STALL_SENTENCES)

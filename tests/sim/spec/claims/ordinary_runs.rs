@@ -279,6 +279,37 @@ fn now_is_true_after_lost_disks_without_timers_and_with_other_members() {
 }
 
 #[test]
+fn now_is_true_after_a_change_of_members() {
+    let changes = [
+        "add NEXT",
+        "learner NEXT",
+        "learner NEXT; tick 12; promote NEXT",
+        "remove s1",
+        "learner NEXT; tick 12; remove s1",
+        "crash s2; remove s2",
+    ];
+    let mut coverage = Coverage::default();
+    let mut wrong = Vec::new();
+    let moves = [MOVES, INTERRUPTIONS].concat();
+    for (seed, change) in super::seeds_or(short_or_long(0..12, 0..120)).zip(changes.iter().cycle())
+    {
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let size = rng.random_range(3..=5);
+        let mode = [PIPELINED, PAPER][rng.random_range(0..2)];
+        let new_size = size + usize::from(change.contains("NEXT"));
+        let change = change.replace("NEXT", &format!("s{new_size}"));
+        let mut lines = vec![format!("elect s1; settle; {change}; tick; tick; tick; tick; tick 9")];
+        lines.extend((0..20).map(|_| random_line(&mut rng, new_size, &moves)));
+        let header = format!("cluster {size}; seed {seed}; {mode}");
+        wrong.extend(judge_play(header, &lines, &[now::check], &mut coverage).err());
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    for kind in ["sN leads term N, and all members agree", "sN copies W to the others"] {
+        assert!(coverage.has_judged(kind), "{kind}");
+    }
+}
+
+#[test]
 fn waiting_is_promised_only_if_it_helps_with_one_way_cuts_and_stopped_disks() {
     let mut coverage = Coverage::default();
     let mut wrong = Vec::new();

@@ -199,7 +199,8 @@ impl<'a> Majority<'a, '_> {
                 .nodes()
                 .all(|node| node.messages_waiting() == 0 && !may_get_vote(node));
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
-        let best = self.nodes().max_by_key(rank)?;
+        let best =
+            self.nodes().filter(|node| node.role() != Some(Role::Learner)).max_by_key(rank)?;
         // A pre-vote can still fail: voters refuse it after a heartbeat, and a reply from a higher term cancels it.
         // Without timers, a voter never forgets the last heartbeat. A slow disk can hold a reply back for too long.
         let settings = &self.facts.view.setup().node;

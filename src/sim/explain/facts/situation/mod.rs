@@ -68,7 +68,7 @@ pub(crate) enum Situation<'a> {
     OldEntries { leader: NodeView<'a> },
     /// A follower has the leader's whole log plus extra entries, which stay until an append conflicts with them.
     Surplus { leader: NodeView<'a>, follower: NodeView<'a> },
-    /// A leader reaches every server that is up, and no client waits for it.
+    /// A leader reaches every member that is up, and no client waits for it.
     Led { leader: NodeView<'a>, reached: Tally, news: LeaderNews<'a>, has_timers: bool },
 }
 
@@ -82,7 +82,7 @@ pub(crate) enum LeaderNews<'a> {
         entry: Entry<'a>,
         is_known_to_some: bool,
     },
-    /// All servers are up, have its log, and have applied all of it.
+    /// All members are up, have its log, and have applied all of it.
     Agreed,
     Idle,
 }
@@ -160,13 +160,16 @@ impl<'a> Facts<'a> {
         topics: &Topics,
         split_vote: Option<Term>,
     ) -> Option<Situation<'a>> {
+        let members = self.reach.members();
+        let voters = self.view.nodes().filter(|node| members.voters.contains(node.id()));
         let best_connected =
-            self.view.nodes().max_by_key(|node| self.reach.around(node.id()).len())?;
+            voters.max_by_key(|node| self.reach.tally(node.id()).counted().len())?;
         let largest = self.reached(best_connected);
         if !largest.is_enough() {
             return Some(Situation::NoMajority { largest });
         }
-        let majority = Majority { facts: self, topics, servers: largest.counted() };
+        let servers = self.reach.around(best_connected.id()).intersection(members.all());
+        let majority = Majority { facts: self, topics, servers };
         if majority.has_transfer() {
             return None;
         }
@@ -232,12 +235,19 @@ fn fails_next_check(leader: NodeView<'_>, follower: NodeView<'_>) -> bool {
 struct Majority<'a, 'f> {
     facts: &'f Facts<'a>,
     topics: &'f Topics,
+    /// The voters, and the learners that are connected to them.
     servers: NodeSet,
 }
 
 impl<'a> Majority<'a, '_> {
     fn nodes(&self) -> impl Iterator<Item = NodeView<'a>> {
         self.facts.view.nodes().filter(|node| self.servers.contains(node.id()))
+    }
+
+    /// All voters and learners, in the majority or not.
+    fn members(&self) -> impl Iterator<Item = NodeView<'a>> {
+        let members = self.facts.reach.members().all();
+        self.facts.view.nodes().filter(move |node| members.contains(node.id()))
     }
 
     fn with_role(&self, role: Role) -> impl Iterator<Item = NodeView<'a>> {

@@ -102,7 +102,7 @@ impl<'a> Majority<'a, '_> {
     }
 
     fn diverged(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
-        let outside = self.facts.view.nodes().filter(|node| !self.servers.contains(node.id()));
+        let outside = self.members().filter(|node| !self.servers.contains(node.id()));
         let divergences = outside.filter_map(|node| self.facts.divergence(leader, node));
         let divergence = divergences.min_by_key(|it| it.absent.role() != Some(Role::Leader))?;
         Some(Situation::Diverged(divergence))
@@ -110,13 +110,15 @@ impl<'a> Majority<'a, '_> {
 
     fn routine(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let reached = self.facts.reached(leader);
-        let minority = self.facts.servers_where(NodeView::is_up).difference(self.servers);
+        let up: NodeSet = self.members().filter(|node| node.is_up()).map(NodeView::id).collect();
+        let minority = up.difference(self.servers);
         Some(if !minority.is_empty() {
             Situation::MinorityCutOff { reached, minority }
         } else if self.facts.view.load().is_some() {
             Situation::Write { reached, entry: None }
         } else {
-            Situation::Led { leader, reached, news: self.news(leader)?, has_timers: true }
+            let has_timers = reached.voters().len() > 1;
+            Situation::Led { leader, reached, news: self.news(leader)?, has_timers }
         })
     }
 
@@ -138,7 +140,7 @@ impl<'a> Majority<'a, '_> {
                 && node.log().last() == log.last()
                 && node.applied_index() == log.last_index()
         };
-        let is_agreed = self.facts.view.nodes().all(agrees);
+        let is_agreed = self.members().all(agrees);
         Some(if is_agreed { LeaderNews::Agreed } else { LeaderNews::Idle })
     }
 }

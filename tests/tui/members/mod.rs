@@ -1,8 +1,31 @@
 //! How the window shows changes of members and transfers of leadership.
 
+mod by_hand;
+
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::after;
-use crate::support::window::scenarios::with_stored_key;
+use crate::support::window::frame_text::now_lines;
+use crate::support::window::scenarios::{after, pipelined_after, with_stored_key};
+
+/// A cluster at rest, which s1 leads.
+fn elected(servers: u64, is_pipelining: bool) -> TestWindow {
+    let mut window = if is_pipelining { pipelined_after(servers, "") } else { after(servers, "") };
+    press_n_until_rest(window.keys("1 t"));
+    window
+}
+
+/// Presses `n` until the run no longer moves.
+#[track_caller]
+fn press_n_until_rest(window: &mut TestWindow) -> &mut TestWindow {
+    let mut before = None;
+    window.press_until("n", |it| {
+        let here = Some(it.app.simulation.history().here());
+        std::mem::replace(&mut before, here) == here
+    })
+}
+
+fn now_text(window: &mut TestWindow) -> String {
+    now_lines(&window.frame()).join(" ")
+}
 
 #[test]
 fn a_removed_server_that_does_not_know_it_is_marked() {
