@@ -149,6 +149,8 @@ rule_plays![
     "only-voters-count",
     "anyone-may-ask",
     "removed-until-committed",
+    "both-majorities",
+    "joint-commits-first",
 ];
 
 /// All built-in plays: lessons, challenges, other plays, and then the plays for rules.
