@@ -8,7 +8,7 @@ use granary::log::wal::{
     HEADER, MARK_FRAME_BYTES, Recovery, Strictness, new_file, put_save_behind, recover,
 };
 use granary::log::wire::SaveMark;
-use granary::log::{Entries, HardState, Members};
+use granary::log::{Entries, HardState, Joint, Members};
 use granary::rng::{Purpose, SeededRng};
 use granary::snapshot::Snapshot;
 use granary::state::Store;
@@ -33,6 +33,21 @@ fn a_snapshot_is_read_back_from_its_file() {
     assert_eq!((point.last, point.length, point.crc), (position(2, 1), 142, 0x50c8_a9f6));
     for cut in 0..bytes.len() {
         let whole_frames = [65, 100].contains(&cut);
+        assert_eq!(Snapshot::read(&bytes[..cut]).is_ok(), whole_frames, "cut at {cut}");
+    }
+}
+
+#[test]
+fn a_snapshot_keeps_both_sets_of_a_joint_configuration() {
+    let Snapshot { members, store, .. } = snapshot();
+    let new_voters = NodeSet::first(5).difference(NodeSet::first(2));
+    let bytes = Snapshot::new(position(2, 1), members.joined_with(new_voters), store).bytes();
+    let joint = Snapshot::read(&bytes).expect("it is a snapshot").members.joint;
+    assert_eq!(joint, Some(Joint { old: NodeSet::first(3), new: new_voters }));
+    // The new voters take a count and three numbers.
+    assert_eq!(bytes.len(), snapshot().bytes().len() + 4 + 3 * 8);
+    for cut in 0..bytes.len() {
+        let whole_frames = [93, 128].contains(&cut);
         assert_eq!(Snapshot::read(&bytes[..cut]).is_ok(), whole_frames, "cut at {cut}");
     }
 }

@@ -72,6 +72,46 @@ fn a_configuration_lists_voters_and_learners_in_order() {
 }
 
 #[test]
+fn a_joint_configuration_flags_its_old_voters_and_lists_the_new_ones_after_them() {
+    let set = |nodes: &[u64]| nodes.iter().map(|node| NodeId(*node)).collect();
+    let members = Members::new(set(&[1, 2]), set(&[3, 4])).joined_with(set(&[2, 3]));
+    let bytes = encode_members(members);
+    let old = "02000080 0100000000000000 0200000000000000";
+    let new = "02000000 0200000000000000 0300000000000000";
+    assert_eq!(bytes, hex(&format!("05 {old} {new} 01000000 0400000000000000")));
+    assert_eq!(members_of(&bytes), Some(members));
+    let record = entry(5, 2, &bytes);
+    let payload = encode_record(&record);
+    assert_eq!(decode_record(&payload), Ok(record));
+    let longer = [payload.clone(), vec![9; 40]].concat();
+    assert_eq!(length_by_body(&longer), Some(payload.len()));
+    for cut in 0..payload.len() {
+        assert!(decode_record(&payload[..cut]).is_err(), "cut at {cut}");
+    }
+}
+
+#[test]
+fn a_malformed_joint_configuration_is_refused_with_the_offset_of_the_error() {
+    let (one, two, far) = ("0100000000000000", "0200000000000000", "6600000000000000");
+    let wrong = [
+        ("no old voter", format!("05 00000080 01000000 {one} 00000000"), 16),
+        ("no new voter", format!("05 01000080 {one} 00000000 00000000"), 16),
+        ("an old voter learns", format!("05 01000080 {one} 01000000 {two} 01000000 {one}"), 16),
+        ("a new voter learns", format!("05 01000080 {one} 01000000 {two} 01000000 {two}"), 16),
+        ("out of order", format!("05 01000080 {one} 02000000 {two} {one} 00000000"), 41),
+        ("named twice", format!("05 01000080 {one} 02000000 {two} {two} 00000000"), 41),
+        ("no such server", format!("05 01000080 {one} 01000000 {far} 00000000"), 33),
+    ];
+    for (fault, body, at) in wrong {
+        let payload = [vec![1; 16], hex(&body)].concat();
+        assert_eq!(decode_record(&payload), Err(error(DecodeKind::NotMembers, at)), "{fault}");
+        assert_eq!(members_of(&hex(&body)), None, "{fault}");
+    }
+    let flagged_twice = format!("05 01000080 {one} 01000080 {two} 00000000");
+    assert_eq!(members_of(&hex(&flagged_twice)), None);
+}
+
+#[test]
 fn a_malformed_command_is_refused_with_the_offset_of_the_error() {
     let long = u32::try_from(KEY_BYTES_MAX + 1).unwrap();
     let huge = u32::try_from(VALUE_BYTES_MAX + 1).unwrap();
