@@ -3,7 +3,7 @@
 //! Each run with a rule off is compared with the same run under all rules, to see whether the rejection comes at the
 //! first step that differs.
 
-use super::schedule::{self, Run};
+use super::schedule::{self, Changes, Run};
 use granary::node::{RuleName, Rules};
 
 /// Enough rejected runs for a rule whose runs are all rejected at once.
@@ -22,6 +22,14 @@ pub struct Tally {
     pub first: Option<String>,
 }
 
+/// The runs in which a rule has an effect.
+pub fn changes_for(rule: RuleName) -> Changes {
+    match rule {
+        RuleName::BothMajorities | RuleName::JointCommitsFirst => Changes::Joint,
+        _ => Changes::OneServer,
+    }
+}
+
 /// Runs each seed with `rule` off, and compares it with its run under `rules` in `whole`.
 pub fn tally(rules: Rules, rule: RuleName, whole: &[Run]) -> Tally {
     let mut tally = Tally::default();
@@ -30,7 +38,7 @@ pub fn tally(rules: Rules, rule: RuleName, whole: &[Run]) -> Tally {
         if tally.rejected == enough {
             break;
         }
-        let broken = schedule::run(rules.with(rule, false), seed);
+        let broken = schedule::run(rules.with(rule, false), changes_for(rule), seed);
         let pairs = broken.trail.iter().zip(&whole.trail);
         let parted = pairs.take_while(|(mine, its)| mine == its).count();
         tally.differed += u64::from(parted < broken.trail.len());

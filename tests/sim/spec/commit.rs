@@ -3,10 +3,9 @@
 //! The state machine is a map from bytes to bytes, and its result is the client's answer.
 
 use super::elections::is_same_set;
-use super::reads;
 use super::replication::matched_append;
-use super::snapshots;
 use super::state::{Asked, Role, Server, Verdict};
+use super::{joint, majority, reads, snapshots};
 use granary::cluster::event::{Outcome, Refusal, Retry, UnknownReason};
 use granary::command::Command;
 use granary::ids::{Index, NodeSet};
@@ -29,7 +28,7 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
         s.memory.last_index()
     );
     match by {
-        CommitCause::Counted { term, current, holders, needed, .. } => {
+        CommitCause::Counted { term, current, holders, needed, joint } => {
             let there = s.memory.term_at(to).unwrap_or_default();
             demand!(
                 s.role == Role::Leader && there == term.0 && current.0 == s.term(),
@@ -44,12 +43,12 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
             );
             is_same_set(s, holders, &s.holders(to))?;
             demand!(
-                s.is_majority(s.holders(to).len()) && s.is_least_majority(needed),
-                "s{} commits {to}, which {} of {} hold",
+                s.is_majority(&s.holders(to)),
+                "s{} commits {to}, which {holders} of {:?} hold",
                 s.id,
-                holders.len(),
-                s.voters.len()
+                s.sets()
             );
+            majority::is_told_truly(s.sets(), &s.holders(to), needed, joint)?;
         }
         CommitCause::Told { leader } => {
             let told = if let Some(covered) = snapshots::heard(s) {
@@ -66,7 +65,11 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
         }
         other => panic!("the second Raft does not know {other:?}"),
     }
+    let outgoing = s.outgoing().to_vec();
     s.commit = to;
+    if s.role == Role::Leader && s.outgoing().is_empty() {
+        s.duties.farewells.extend(outgoing.into_iter().filter(|id| *id != s.id));
+    }
     Ok(())
 }
 
@@ -82,9 +85,12 @@ pub fn hold_commit(
 ) -> Verdict {
     let there = s.memory.term_at(index).unwrap_or_default();
     is_same_set(s, holders, &s.holders(index))?;
-    let is_held = s.is_majority(holders.len());
+    let is_held = s.is_majority(&s.holders(index));
     let is_true = match why {
-        CommitHold::Minority { needed, .. } => !is_held && s.is_least_majority(needed),
+        CommitHold::Minority { needed, joint } => {
+            majority::is_told_truly(s.sets(), &s.holders(index), needed, joint)?;
+            !is_held
+        }
         CommitHold::OldTerm { current } => is_held && there < s.term() && current.0 == s.term(),
         other => panic!("the second Raft does not know {other:?}"),
     };
@@ -105,6 +111,7 @@ pub fn apply(s: &mut Server, first: u64, last: u64) -> Verdict {
         s.applied,
         s.commit
     );
+    joint::is_ended_if_due(s)?;
     for index in first..=last {
         let Some(entry) = s.memory.entry(index).cloned() else {
             return Err(format!("s{} applies {index}, which it does not have", s.id));

@@ -3,7 +3,7 @@
 //! This catches anything that the engine does without an event.
 
 use super::state::{Ballot, Entry, Image, Role, Server, Spec, Timer, Verdict, place};
-use super::{disk, elections, prevote};
+use super::{disk, elections, members, prevote};
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::NodeId;
 use granary::log::{Entry as LogEntry, HardState};
@@ -99,6 +99,13 @@ fn is_same_standing(s: &Server, seen: NodeView<'_>) -> Verdict {
     let (voters, learners) = (seen.members().voters, seen.members().learners);
     elections::is_same_set(s, voters, &s.voters)?;
     elections::is_same_set(s, learners, &s.learners)?;
+    let joint = seen.members().joint.map(|joint| [joint.old, joint.new].map(members::ids));
+    let shown = (joint, seen.pending_change().is_some());
+    demand!(
+        (&shown.0, shown.1) == (&s.joint, members::is_changing(s)),
+        "s{} has the old and new voters and a pending change {shown:?}",
+        s.id
+    );
     let is_learner = s.role == Role::Follower && s.learners.contains(&s.id);
     demand!(
         is_learner == (seen.role() == Some(granary::node::Role::Learner)),
@@ -138,6 +145,10 @@ fn is_same_progress(s: &Server, seen: NodeView<'_>) -> Verdict {
         "s{} has commit, applied, own match and durable {indexes:?}, not {known:?}",
         s.id
     );
+    let is_led = |peer: &NodeId| peer.0 != s.id && seen.progress(*peer).is_some();
+    let led = members::node_set(&s.left_out).iter().filter(is_led).collect();
+    let outgoing = s.outgoing().iter().filter(|peer| s.followers.contains_key(peer));
+    elections::is_same_set(s, led, &outgoing.copied().collect::<Vec<_>>())?;
     for peer in s.peers() {
         let node = NodeId(peer);
         let shown = (seen.match_index(node).0, seen.next_index(node).0);

@@ -3,7 +3,7 @@
 //! This is the converse of each rule: doing nothing wrong is not enough.
 
 use super::state::{Role, Server, Spec, Verdict};
-use super::{disk, sending};
+use super::{disk, joint, sending};
 
 /// Checks at the end of a step that no obligation is left.
 pub fn are_done(spec: &mut Spec) -> Verdict {
@@ -22,6 +22,7 @@ pub fn are_done(spec: &mut Spec) -> Verdict {
             is_carried_through(s)?;
             is_written_and_sent(s)?;
             is_led(s)?;
+            joint::is_ended_if_due(s)?;
             is_committed_and_applied(s)?;
         }
     }
@@ -50,6 +51,7 @@ fn is_carried_through(s: &Server) -> Verdict {
     demand!(!duties.tell_members, "s{} has other members, and does not say so", s.id);
     demand!(!duties.noop, "s{} leads term {} and did not begin it with a no-op", s.id, s.term());
     demand!(duties.heartbeats_to.is_none(), "s{} did not send the heartbeats that are due", s.id);
+    demand!(duties.farewells.is_empty(), "s{} did not release {:?}", s.id, duties.farewells);
     demand!(duties.messages.is_empty(), "s{} did not send {:?}", s.id, duties.messages);
     demand!(duties.resends.is_empty(), "s{} did not report {:?} as resent", s.id, duties.resends);
     demand!(duties.snapshots.is_empty(), "s{} did not report a snapshot", s.id);
@@ -73,7 +75,7 @@ fn is_written_and_sent(s: &Server) -> Verdict {
 fn is_led(s: &Server) -> Verdict {
     if s.role == Role::PreCandidate {
         demand!(
-            s.votes.contains(&s.id) == s.is_voter() && !s.is_majority(s.votes.len()),
+            s.votes.contains(&s.id) == s.is_voter() && !s.is_majority(&s.votes),
             "s{} asks who would vote for it, and has {:?}",
             s.id,
             s.votes
@@ -82,7 +84,7 @@ fn is_led(s: &Server) -> Verdict {
     if s.role != Role::Candidate {
         return Ok(());
     }
-    demand!(!s.is_majority(s.votes.len()), "s{} has a majority of votes and does not lead", s.id);
+    demand!(!s.is_majority(&s.votes), "s{} has a majority of votes and does not lead", s.id);
     demand!(
         s.votes.contains(&s.id) || !s.is_voter() || !disk::has_vote_everywhere(s),
         "s{} does not count its own vote, which is on its disk",
@@ -115,8 +117,7 @@ fn is_committed_and_applied(s: &Server) -> Verdict {
     let has_committed = s.memory.term_at(s.commit) == Some(s.term());
     let may_be_answered = |round: u64| {
         let answered = s.reads.answered.iter().filter(|(_, last)| **last >= round);
-        let answered = answered.filter(|(id, _)| s.voters.contains(id)).count();
-        s.is_majority(usize::from(s.is_voter()) + answered)
+        s.is_majority(&s.with_itself(answered.map(|(id, _)| *id)))
     };
     demand!(
         next.is_none_or(|(_, round)| round.map_or(!has_committed, |round| !may_be_answered(round))),
@@ -127,7 +128,7 @@ fn is_committed_and_applied(s: &Server) -> Verdict {
     let own = |index: &u64| s.memory.term_at(*index) == Some(s.term());
     let missed = (s.commit + 1..=s.memory.last_index())
         .filter(own)
-        .find(|index| s.is_majority(s.holders(*index).len()));
+        .find(|index| s.is_majority(&s.holders(*index)));
     demand!(missed.is_none(), "s{} does not commit {missed:?}, which a majority holds", s.id);
     for (peer, follower) in &s.followers {
         demand!(

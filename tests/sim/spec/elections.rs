@@ -3,16 +3,22 @@
 //! Each takes a server and the contents of an event, and either applies the event or says why it is illegal.
 
 use super::disk;
+use super::majority;
 use super::members;
 use super::prevote;
 use super::state::{Body, Follower, Needs, Packet, Reads, Role, Server, Verdict};
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
-use granary::node::event::{CampaignCause, StepDown, VoteDenial, VoteIgnoreReason};
+use granary::node::event::{
+    CampaignCause, IfJoint, JointCount, StepDown, VoteDenial, VoteIgnoreReason,
+};
 use granary::transport::MessageKind;
 
 /// An upper bound on a clock's ticks between two observations.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
+
+/// The votes that an event tells of, how many are needed, and the count in each set under joint consensus.
+pub type ToldVotes = (NodeSet, usize, IfJoint<JointCount>);
 
 /// A campaigning server becomes a candidate in the next term, with no vote cast yet (§5.2).
 pub fn campaign(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
@@ -47,13 +53,13 @@ pub fn timed_out(s: &mut Server, why: CampaignCause, by_hand: bool) -> Verdict {
         s.settle();
         return Ok(());
     }
-    if let CampaignCause::Prevote { votes, needed, .. } = why {
+    if let CampaignCause::Prevote { votes, needed, joint } = why {
         demand!(
-            s.role == Role::PreCandidate && s.is_least_majority(needed) && s.votes.len() >= needed,
+            s.role == Role::PreCandidate && s.is_majority(&s.votes),
             "s{} campaigns, but too few would vote for it",
             s.id
         );
-        return is_same_set(s, votes, &s.votes);
+        return are_its_votes(s, (votes, needed, joint));
     }
     let CampaignCause::Timeout { after } = why else {
         demand!(by_hand, "s{} was asked to campaign, but by nobody", s.id);
@@ -158,19 +164,13 @@ pub fn deny_vote(s: &mut Server, to: u64, term: u64, why: VoteDenial) -> Verdict
 }
 
 /// Only votes from this term count, each voter's once (Figure 2). The candidate's own counts once it is on disk.
-pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: usize) -> Verdict {
+pub fn count_vote(s: &mut Server, from: u64, term: u64, told: ToldVotes) -> Verdict {
     demand!(
         matches!(s.role, Role::Candidate | Role::Leader) && term == s.term(),
         "s{} counts a vote for term {term} without a campaign in it",
         s.id
     );
-    demand!(
-        needed == s.electors().len() / 2 + 1,
-        "s{} takes {needed} of {} for a majority",
-        s.id,
-        s.electors().len()
-    );
-    demand!(s.electors().contains(&from), "s{} counts s{from}, which has no vote", s.id);
+    demand!(majority::has_vote(s.electors(), from), "s{} counts s{from}, which has no vote", s.id);
     if from == s.id {
         demand!(
             disk::has_vote_everywhere(s),
@@ -187,7 +187,15 @@ pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: 
         s.settle();
     }
     demand!(s.votes.insert(from), "s{} counts the vote of s{from} twice", s.id);
-    is_same_set(s, votes, &s.votes)
+    are_its_votes(s, told)
+}
+
+pub fn are_its_votes(s: &Server, (votes, needed, joint): ToldVotes) -> Verdict {
+    is_same_set(s, votes, &s.votes)?;
+    // A late vote does not change how many the win needed.
+    let deciding = if s.role == Role::Leader { &s.winning_votes } else { &s.votes };
+    majority::is_needed(s.electors(), deciding, needed)?;
+    majority::are_halves(s.electors(), &s.votes, joint)
 }
 
 /// A refusal is an answer, so that voter is not asked again.
@@ -223,7 +231,7 @@ pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteIgnoreReason)
             packet.term == s.term() && matches!(s.role, Role::Follower | Role::PreCandidate)
         }
         VoteIgnoreReason::NoVote => {
-            packet.term == s.term() && granted && !s.electors().contains(&from)
+            packet.term == s.term() && granted && !majority::has_vote(s.electors(), from)
         }
         VoteIgnoreReason::Repeated => packet.term == s.term() && granted && s.votes.contains(&from),
         other => panic!("the second Raft does not know {other:?}"),
@@ -239,20 +247,20 @@ pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteIgnoreReason)
 
 /// A candidate with votes from a majority in its term becomes leader (§5.2). Each `nextIndex` starts just after the end
 /// of its log (§5.3), and each `matchIndex` at 0 (Figure 2).
-pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPosition) -> Verdict {
+pub fn become_leader(s: &mut Server, term: u64, told: ToldVotes, last: LogPosition) -> Verdict {
     demand!(
         s.role == Role::Candidate && term == s.term(),
         "s{} leads term {term} without having campaigned in it",
         s.id
     );
-    is_same_set(s, votes, &s.votes)?;
     demand!(
-        s.is_majority(s.votes.len()),
-        "s{} leads term {term} with {} of {} votes",
+        s.is_majority(&s.votes),
+        "s{} leads term {term} with the votes {:?} of {:?}",
         s.id,
-        s.votes.len(),
-        s.voters.len()
+        s.votes,
+        s.sets()
     );
+    are_its_votes(s, told)?;
     is_own_end(s, last)?;
     take_office(s);
     s.duties.noop = s.settings.noop;
@@ -263,7 +271,7 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
 /// The state of a new leader, or of one that a preset names.
 pub fn take_office(s: &mut Server) {
     (s.role, s.leader) = (Role::Leader, Some(s.id));
-    s.electorate = s.voters.clone();
+    (s.electorate, s.winning_votes) = (s.sets().to_vec(), s.votes.clone());
     let end = s.memory.last_index();
     let fresh = || Follower { next: end + 1, ..Follower::default() };
     s.followers = s.peers().map(|peer| (peer, fresh())).collect();
@@ -320,7 +328,9 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
                 leader.0
             );
         }
-        StepDown::NoQuorum { heard, needed, .. } => prevote::loses_quorum(s, heard, needed)?,
+        StepDown::NoQuorum { heard, needed, joint } => {
+            prevote::loses_quorum(s, heard, needed, joint)?
+        }
         StepDown::Removed => members::retires(s)?,
         other => panic!("the second Raft does not know {other:?}"),
     }

@@ -1,12 +1,13 @@
-//! Rules for membership changes (diss. 4), in our own words.
+//! Rules for configurations, and for changes of one server (diss. 4), in our own words. [`super::joint`] has those for §6.
 //!
 //! A server uses the latest configuration in its log, committed or not. A cluster starts with all its servers as voters,
 //! and a server that joins later starts with no configuration.
 
 use super::elections::is_same_set;
 use super::ids::Ids;
+use super::joint;
 use super::state::{Follower, Role, Server, Spec, Verdict};
-use granary::cluster::event::{Outcome, Refusal};
+use granary::cluster::action::Request;
 use granary::ids::{NodeId, NodeSet};
 use granary::log::Members;
 use granary::log::wire::{encode_members, members_of};
@@ -18,14 +19,23 @@ impl Server {
     /// Reads the configuration from the changed log. With `is_told`, a difference must be reported by an event.
     pub fn read_members(&mut self, is_told: bool) {
         let named = (1..).zip(&self.memory.log);
-        let named = named.filter_map(|(index, it)| Some((index, members_of(&it.payload)?))).last();
-        let (at, voters, learners) = match named {
-            Some((index, members)) => (index, ids(members.voters), ids(members.learners)),
-            None => (0, self.everyone.clone(), Ids::default()),
-        };
-        let is_other = (&voters, &learners) != (&self.voters, &self.learners);
+        let named = named.filter_map(|(index, it)| Some((index, members_of(&it.payload)?)));
+        let before = (self.sets().to_vec(), std::mem::take(&mut self.learners));
+        (self.changed_at, self.voters, self.joint) = (0, self.everyone.clone(), None);
+        self.left_out.clear();
+        for (index, members) in named {
+            let was_joint = self.joint.take();
+            (self.changed_at, self.learners) = (index, ids(members.learners));
+            self.joint = members.joint.map(|joint| [ids(joint.old), ids(joint.new)]);
+            self.voters = match &self.joint {
+                Some([old, new]) => old.iter().chain(new.iter()).copied().collect(),
+                None => ids(members.voters),
+            };
+            let old = was_joint.iter().flat_map(|[old, _]| old.iter().copied());
+            self.left_out = old.filter(|id| !self.voters.contains(id)).collect();
+        }
+        let is_other = before.0 != self.sets() || before.1 != self.learners;
         self.duties.tell_members |= is_told && is_other;
-        (self.changed_at, self.voters, self.learners) = (at, voters, learners);
     }
 
     /// Whether it may start elections: it is a voter, or it was removed and does not know that this is committed.
@@ -50,30 +60,41 @@ pub fn forget_founders(spec: &mut Spec, id: u64) {
     let has_others = |other: &Server| {
         let log = if other.up { &other.memory.log } else { &other.disk.synced.log };
         let named = log.iter().filter_map(|entry| members_of(&entry.payload)).next_back();
-        named.is_some_and(|it| ids(it.voters) != *founders || !it.learners.is_empty())
+        named.is_some_and(|it| it != Members::new(node_set(founders), NodeSet::EMPTY))
     };
     if spec.servers.values().any(has_others) {
         spec.servers.entry(id).and_modify(|s| s.came_later = true);
     }
 }
 
-fn ids(nodes: NodeSet) -> Ids {
+pub fn ids(nodes: NodeSet) -> Ids {
     nodes.iter().map(|node| node.0).collect()
+}
+
+pub fn node_set(ids: &[u64]) -> NodeSet {
+    ids.iter().map(|id| NodeId(*id)).collect()
 }
 
 /// A server reports its new configuration. A leader keeps its progress for the remaining peers, and starts each new peer
 /// at its last entry.
-pub fn configured(s: &mut Server, why: MembersCause, told: [NodeSet; 2]) -> Verdict {
+pub fn configured(
+    s: &mut Server,
+    why: MembersCause,
+    (voters, new_voters): (NodeSet, Option<NodeSet>),
+    learners: NodeSet,
+) -> Verdict {
     demand!(
         std::mem::take(&mut s.duties.tell_members) && why != MembersCause::Committed,
         "s{} goes by other members, and its log names the same as before",
         s.id
     );
-    is_same_set(s, told[0], &s.voters)?;
-    is_same_set(s, told[1], &s.learners)?;
+    let told: Vec<_> = [voters].into_iter().chain(new_voters).map(ids).collect();
+    demand!(told == s.sets(), "s{} tells of the voters {told:?}, not {:?}", s.id, s.sets());
+    is_same_set(s, learners, &s.learners)?;
     if s.role == Role::Leader {
         let (peers, last): (BTreeSet<_>, _) = (s.peers().collect(), s.memory.last_index());
         s.followers.retain(|id, _| peers.contains(id));
+        s.reads.answered.retain(|id, _| peers.contains(id));
         for peer in peers {
             s.followers.entry(peer).or_insert(Follower { next: last, ..Follower::default() });
         }
@@ -81,8 +102,7 @@ pub fn configured(s: &mut Server, why: MembersCause, told: [NodeSet; 2]) -> Verd
     Ok(())
 }
 
-/// The entry for a legal change: it adds, removes or promotes one server. The previous change must be committed, and so
-/// must an entry from the leader's own term.
+/// The entry for a legal change that adds, removes or promotes one server.
 pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
     let (node, mut voters, mut learners) = (change.node.0, s.voters.clone(), s.learners.clone());
     let was = (voters.contains(&node), learners.contains(&node));
@@ -102,24 +122,43 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
         _ => false,
     };
     demand!(
-        is_fit && s.transfer.is_none() && s.changed_at <= s.commit && has_committed_own(s),
+        is_fit && s.transfer.is_none() && is_open_to_changes(s),
         "s{} changes the members by {change:?}, and may not",
         s.id
     );
-    let set = |ids: &Ids| ids.iter().map(|id| NodeId(*id)).collect();
-    Ok(encode_members(Members::new(set(&voters), set(&learners))))
+    Ok(encode_members(Members::new(node_set(&voters), node_set(&learners))))
 }
 
-fn has_committed_own(s: &Server) -> bool {
+/// A change is under way while C_old,new is the latest configuration, and until its last entry is committed.
+pub fn is_changing(s: &Server) -> bool {
+    s.joint.is_some() || s.changed_at > s.commit
+}
+
+/// A change may begin once the previous one is over, and an entry from the leader's own term is committed.
+pub fn is_open_to_changes(s: &Server) -> bool {
+    !is_changing(s) && has_committed_own(s)
+}
+
+pub fn has_committed_own(s: &Server) -> bool {
     s.memory.term_at(s.commit) == Some(s.term())
 }
 
-/// Whether `why` is a true reason to refuse the change.
+/// Whether `why` is a true reason to refuse any change for now.
+fn is_too_early(s: &Server, why: ChangeDenial) -> bool {
+    s.role == Role::Leader
+        && match why {
+            ChangeDenial::Joint => s.joint.is_some(),
+            ChangeDenial::Pending { index } => index.0 == s.changed_at && index.0 > s.commit,
+            ChangeDenial::OwnTerm { term } => term.0 == s.term() && !has_committed_own(s),
+            _ => false,
+        }
+}
+
+/// Whether `why` is a true reason to refuse this change of one server.
 #[deny(clippy::wildcard_enum_match_arm)]
-pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
+fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
     let id = change.node.0;
-    let is_open = s.changed_at <= s.commit && has_committed_own(s);
-    let is_about_it = |node: NodeId| is_open && node == change.node;
+    let is_about_it = |node: NodeId| is_open_to_changes(s) && node == change.node;
     let is_promotion =
         |node| is_about_it(node) && change.what == ChangeKind::Promote && s.learners.contains(&id);
     if let ChangeDenial::UsedName { node } = why {
@@ -127,8 +166,6 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
     }
     s.role == Role::Leader
         && match why {
-            ChangeDenial::Pending { index } => index.0 == s.changed_at && index.0 > s.commit,
-            ChangeDenial::OwnTerm { term } => term.0 == s.term() && !has_committed_own(s),
             ChangeDenial::IsMember { node } => {
                 is_about_it(node) && (s.voters.contains(&id) || s.learners.contains(&id))
             }
@@ -146,18 +183,25 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
                 is_promotion(node) && commit.0 == s.commit && !has_all(&s.followers[&id])
             }
             ChangeDenial::Silent { node } => is_promotion(node),
-            ChangeDenial::UsedName { .. } => false,
+            ChangeDenial::Pending { .. }
+            | ChangeDenial::OwnTerm { .. }
+            | ChangeDenial::Joint
+            | ChangeDenial::SameVoters
+            | ChangeDenial::NoVoters
+            | ChangeDenial::UsedName { .. } => false,
             other => panic!("the second Raft does not know {other:?}"),
         }
 }
 
-/// Checks a leader's refusal of a membership change. Returns `None` for the refusals that any request can get.
-pub fn refuse(s: Option<&Server>, change: MemberChange, outcome: &Outcome) -> Option<Verdict> {
-    let Outcome::Refused(Refusal::Members(why)) = outcome else {
-        return None;
+/// Checks a refusal that is about the members.
+pub fn refuse(spec: &Spec, s: &Server, asked: &Request, why: ChangeDenial) -> Verdict {
+    let is_true = match *asked {
+        Request::Members(change) => is_too_early(s, why) || is_refused(s, change, why),
+        Request::Voters(new) => is_too_early(s, why) || joint::is_refused(spec, s, new, why),
+        _ => false,
     };
-    let is_true = s.is_some_and(|s| is_refused(s, change, *why));
-    Some(if is_true { Ok(()) } else { Err(format!("{change:?} is refused: {why:?}")) })
+    demand!(is_true, "s{} refuses {asked:?} ({why:?}), but has no such reason", s.id);
+    Ok(())
 }
 
 /// A server without a vote starts no election.

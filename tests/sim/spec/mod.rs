@@ -25,6 +25,8 @@ mod disk;
 mod duties;
 mod elections;
 mod ids;
+mod joint;
+mod majority;
 mod members;
 mod network;
 mod observe;
@@ -47,7 +49,8 @@ use granary::cluster::event::EVENTS;
 use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
 use plays::Stopped;
-use std::collections::BTreeSet;
+use schedule::Changes;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 /// The default number of random runs. `GRANARY_SPEC_RUNS=100000 cargo test spec::every_event_of_random_runs` runs more.
@@ -63,28 +66,51 @@ const NEVER: &[&str] =
 
 #[test]
 fn every_event_of_random_runs_is_accepted() {
-    assert_runs_are_accepted(Rules::ALL, NEVER);
+    assert_every_kind_but(NEVER, accepted_runs(Rules::ALL, Changes::OneServer));
 }
 
 #[test]
 fn every_event_of_random_runs_without_pipelining_is_accepted() {
-    assert_runs_are_accepted(Setup::paper().rules, &[NEVER, &["window-full"]].concat());
+    let kinds = accepted_runs(Setup::paper().rules, Changes::OneServer);
+    assert_every_kind_but(&[NEVER, &["window-full"]].concat(), kinds);
 }
 
-fn assert_runs_are_accepted(rules: Rules, never: &[&str]) {
+#[test]
+fn every_event_of_random_runs_with_joint_consensus_is_accepted() {
+    assert_every_joint_situation(accepted_runs(Rules::ALL, Changes::Joint));
+}
+
+#[test]
+fn every_event_of_random_runs_with_joint_consensus_and_without_pipelining_is_accepted() {
+    assert_every_joint_situation(accepted_runs(Setup::paper().rules, Changes::Joint));
+}
+
+fn assert_every_kind_but(never: &[&str], kinds: Option<BTreeSet<&str>>) {
+    let Some(kinds) = kinds else { return };
+    let words = EVENTS.iter().map(|row| row.word);
+    let missing: BTreeSet<_> = words.filter(|word| !kinds.contains(word)).collect();
+    assert_eq!(missing, never.iter().copied().collect(), "never seen");
+}
+
+fn assert_every_joint_situation(kinds: Option<BTreeSet<&str>>) {
+    let Some(kinds) = kinds else { return };
+    let missing: Vec<_> = joint::SITUATIONS.iter().filter(|it| !kinds.contains(*it)).collect();
+    assert!(missing.is_empty(), "never seen: {missing:?}");
+}
+
+/// Asserts that random runs are accepted. Returns their kinds of events, unless the runs are too few to have them all.
+fn accepted_runs(rules: Rules, changes: Changes) -> Option<BTreeSet<&'static str>> {
     let runs = std::env::var("GRANARY_SPEC_RUNS");
     let runs = runs.map_or(short_or_long(30, RUNS), |runs| runs.parse().expect("a number of runs"));
     let (mut events, mut kinds) = (0, BTreeSet::new());
     for seed in 0..runs {
-        let run = schedule::run(rules, seed);
+        let run = schedule::run(rules, changes, seed);
         run.verdict.expect("the specification accepts every run");
         events += run.events;
         kinds.extend(run.kinds);
     }
     println!("{events} events in {runs} runs were accepted");
-    let words = EVENTS.iter().map(|row| row.word);
-    let missing: BTreeSet<_> = words.filter(|word| !kinds.contains(word)).collect();
-    assert!(runs < RUNS || missing == never.iter().copied().collect(), "never seen: {missing:?}");
+    (runs >= RUNS).then_some(kinds)
 }
 
 #[test]
@@ -121,6 +147,13 @@ fn runs_without_pipelining_and_any_one_rule_are_rejected_where_they_first_go_wro
     assert_broken_rules_are_rejected(Setup::paper().rules, names);
 }
 
+/// The short form of the two tests above may skip these rules.
+#[test]
+fn runs_without_a_rule_of_joint_consensus_are_rejected_where_they_first_go_wrong() {
+    let names = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
+    assert_broken_rules_are_rejected(Rules::ALL, names.into_iter());
+}
+
 /// Without pipelining, an append that matches also replaces the conflicting entries, so random runs do not need this rule.
 /// The empty append of a read round does.
 #[test]
@@ -135,10 +168,13 @@ fn a_commit_beyond_the_match_is_rejected_without_pipelining() {
 }
 
 fn assert_broken_rules_are_rejected(rules: Rules, names: impl Iterator<Item = RuleName>) {
-    let whole: Vec<_> = (0..RUNS_BROKEN).map(|seed| schedule::run(rules, seed)).collect();
+    let runs = |changes| (0..RUNS_BROKEN).map(|seed| schedule::run(rules, changes, seed)).collect();
+    let mut whole: BTreeMap<Changes, Vec<_>> = BTreeMap::new();
     let mut objections = Vec::new();
     for name in names {
-        let tally = broken::tally(rules, name, &whole);
+        let changes = broken::changes_for(name);
+        let whole = whole.entry(changes).or_insert_with(|| runs(changes));
+        let tally = broken::tally(rules, name, whole);
         println!("{name}: {tally:?}");
         objections.extend(broken::objection(rules, name, &tally));
     }

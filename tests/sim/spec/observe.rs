@@ -5,16 +5,17 @@
 use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
 use super::{
-    clocks, commit, compare, disk, duties, elections, members, network, prevote, reads,
+    clocks, commit, compare, disk, duties, elections, joint, members, network, prevote, reads,
     replication, sending, snapshots, transfer,
 };
 use granary::cluster::action::{Cut, Heal, Request};
-use granary::cluster::event::{Cause, CrashKind, Outcome};
+use granary::cluster::event::{Cause, CrashKind, Outcome, Refusal};
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{ClusterEvent, ClusterView, Fact, Setup};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::wire;
 use granary::node::Event;
+use granary::node::event::JointStep;
 use std::collections::BTreeSet;
 
 impl Spec {
@@ -48,7 +49,7 @@ impl Spec {
             let seen = view.node(NodeId(*id)).expect("it is a member");
             if seen.role() == Some(granary::node::Role::Leader) {
                 s.votes = seen.votes().iter().map(|voter| voter.0).collect();
-                assert!(s.is_majority(s.votes.len()), "a preset leader has won its term");
+                assert!(s.is_majority(&s.votes), "a preset leader has won its term");
                 elections::take_office(&mut s);
             } else if seen.role() == Some(granary::node::Role::Candidate) {
                 (s.role, s.votes) = (Role::Candidate, [*id].into_iter().collect());
@@ -73,6 +74,7 @@ impl Spec {
                 self.note_leader(node.0);
             }
         }
+        joint::has_right_effects(self, happened).map_err(after)?;
         duties::are_done(self).map_err(after)?;
         compare::with_view(self, view, &touched).map_err(after)
     }
@@ -281,10 +283,8 @@ impl Spec {
             "r{request} is answered {outcome:?} while it waits for its entry"
         );
         let s = node.and_then(|node| self.servers.get(&node));
-        if let Request::Members(change) = asked.what
-            && let Some(verdict) = members::refuse(s, change, outcome)
-        {
-            return verdict;
+        if let (Some(s), Outcome::Refused(Refusal::Members(why))) = (s, outcome) {
+            return members::refuse(self, s, &asked.what, *why);
         }
         commit::refuse(s, &asked, outcome, leaders)
     }
@@ -322,8 +322,8 @@ impl Spec {
             | Event::Follows { .. }
             | Event::TermAdopted { .. }
             | Event::SteppedDown { .. } => of_elections(s, event, cause),
-            Event::Appended { first, last, term, noop, .. } => {
-                self.appended(node, [first.0, last.0], (term.0, *noop), cause)
+            Event::Appended { first, last, term, noop, joint } => {
+                self.appended(node, [first.0, last.0], term.0, (*noop, joint.0), cause)
             }
             Event::Taken { .. }
             | Event::AlreadyHeld { .. }
@@ -338,8 +338,8 @@ impl Spec {
             | Event::Retried { .. }
             | Event::WindowFull { .. }
             | Event::Heartbeat { .. } => of_leaders(s, event, cause),
-            Event::Configured { why, voters, learners, .. } => {
-                members::configured(s, *why, [*voters, *learners])
+            Event::Configured { why, voters, learners, new_voters } => {
+                members::configured(s, *why, (*voters, new_voters.0), *learners)
             }
             Event::StrangerIgnored { from } => {
                 Err(format!("s{node} ignores {from}, and a server answers whoever asks"))
@@ -367,20 +367,26 @@ impl Spec {
         }
     }
 
-    /// A leader puts an entry in its log: its own no-op, or what a client asked for.
+    /// A leader puts an entry in its log: its own no-op, C_new, or what a client asked for.
     fn appended(
         &mut self,
         node: u64,
         ends: [u64; 2],
-        (term, noop): (u64, bool),
+        term: u64,
+        (noop, step): (bool, Option<JointStep>),
         cause: Cause,
     ) -> Verdict {
         let Some(s) = self.servers.get_mut(&node) else {
             return Err(format!("there is no s{node}"));
         };
-        if noop {
-            replication::is_noop_due(s)?;
-            return replication::leader_appends(s, ends, term, &commit::NOOP);
+        match (noop, step) {
+            (true, None) => {
+                replication::is_noop_due(s)?;
+                return replication::leader_appends(s, ends, term, &commit::NOOP);
+            }
+            (false, Some(JointStep::End)) => return joint::end(s, ends, term),
+            (false, None | Some(JointStep::Begin)) => {}
+            _ => return Err(format!("s{node} may not append an entry as {step:?}")),
         }
         let Cause::Request(request) = cause else {
             return Err(format!("s{node} appends what no client asked for"));
@@ -390,6 +396,13 @@ impl Spec {
             return Err(format!("s{node} was not asked {request}"));
         };
         demand!(self.open.remove(&request.0), "{request} is appended twice");
+        demand!(
+            step.is_some() == matches!(asked.what, Request::Voters(_)),
+            "s{node} appends {request} as {step:?}"
+        );
+        if let Request::Voters(new) = asked.what {
+            return joint::begin(s, request.0, new, ends, term);
+        }
         if let Request::Members(change) = asked.what {
             let payload = members::change(s, change)?;
             s.waiting.insert(request.0, (ends[0], term));
@@ -426,12 +439,14 @@ fn of_elections(s: &mut Server, event: &Event, cause: Cause) -> Verdict {
             elections::grant_vote(s, to.0, term.0, [mine, theirs])
         }
         Event::VoteDenied { to, term, why } => elections::deny_vote(s, to.0, term.0, why),
-        Event::VoteCounted { from, term, votes, needed, .. } => {
-            elections::count_vote(s, from.0, term.0, votes, needed)
+        Event::VoteCounted { from, term, votes, needed, joint, .. } => {
+            elections::count_vote(s, from.0, term.0, (votes, needed, joint))
         }
         Event::VoteWithheld { from, term } => elections::vote_withheld(s, from.0, term.0),
         Event::VoteIgnored { from, term, why } => elections::vote_ignored(s, from.0, term.0, why),
-        Event::Leader { term, votes, last, .. } => elections::become_leader(s, term.0, votes, last),
+        Event::Leader { term, votes, needed, joint, last, .. } => {
+            elections::become_leader(s, term.0, (votes, needed, joint), last)
+        }
         Event::Follows { leader, term } => elections::follow(s, leader.0, term.0),
         Event::TermAdopted { from, to, by, kind } => {
             elections::adopt_term(s, [from.0, to.0], by.0, kind)

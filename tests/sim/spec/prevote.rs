@@ -1,11 +1,13 @@
 //! Rules for pre-vote (diss. 9.6), check-quorum (diss. 6.2) and leader stickiness (diss. 4.2.3), in our own words.
 
-use super::elections::{self, owe_with_term};
+use super::elections::{self, ToldVotes, owe_with_term};
+use super::ids::Ids;
+use super::majority;
 use super::state::{Body, Role, Server, Verdict};
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
 use granary::node::Event;
-use granary::node::event::{PrevoteDenial, PrevoteIgnoreReason};
+use granary::node::event::{IfJoint, JointCount, PrevoteDenial, PrevoteIgnoreReason};
 use granary::node::rules::prevote::LeaderContact;
 
 /// An upper bound on a clock's ticks between two observations.
@@ -43,8 +45,8 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
             answer(s, to.0, term.0, false);
             Ok(())
         }
-        Event::PrevoteCounted { from, term, votes, needed, .. } => {
-            count(s, from.0, term.0, votes, needed)
+        Event::PrevoteCounted { from, term, votes, needed, joint, .. } => {
+            count(s, from.0, term.0, (votes, needed, joint))
         }
         Event::PrevoteWithheld { from, term } => {
             let (asked, granted) = answered(s, from.0)?;
@@ -114,10 +116,10 @@ fn ask_first(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
     Ok(())
 }
 
-fn count(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: usize) -> Verdict {
+fn count(s: &mut Server, from: u64, term: u64, told: ToldVotes) -> Verdict {
     demand!(
-        s.role == Role::PreCandidate && term == s.term() + 1 && s.is_least_majority(needed),
-        "s{} counts s{from} for term {term}, where it asks nobody, or takes {needed} for a majority",
+        s.role == Role::PreCandidate && term == s.term() + 1,
+        "s{} counts s{from} for term {term}, where it asks nobody",
         s.id
     );
     if from != s.id {
@@ -126,7 +128,7 @@ fn count(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: usize) ->
     }
     demand!(s.voters.contains(&from), "s{} counts s{from}, which has no vote", s.id);
     demand!(s.votes.insert(from), "s{} counts s{from} twice", s.id);
-    elections::is_same_set(s, votes, &s.votes)
+    elections::are_its_votes(s, told)
 }
 
 /// The last index and term in the pre-vote request being handled, which must be about `term`.
@@ -176,7 +178,12 @@ pub fn may_consider(s: &Server, body: &Body) -> Verdict {
 }
 
 /// A leader steps down by itself only if it has not heard from a majority within the shortest election timeout.
-pub fn loses_quorum(s: &mut Server, heard: NodeSet, needed: usize) -> Verdict {
+pub fn loses_quorum(
+    s: &mut Server,
+    heard: NodeSet,
+    needed: usize,
+    joint: IfJoint<JointCount>,
+) -> Verdict {
     let within = s.settings.election_ticks_min();
     let voters = s.followers.iter().filter(|(peer, _)| s.voters.contains(peer));
     let is_true = voters.into_iter().all(|(peer, follower)| {
@@ -184,17 +191,18 @@ pub fn loses_quorum(s: &mut Server, heard: NodeSet, needed: usize) -> Verdict {
         let may_be_late = follower.silent + TICKS_BETWEEN_LOOKS_MAX >= within;
         if is_told { follower.silent < within } else { may_be_late }
     });
+    let counted = s.with_itself(heard.iter().map(|peer| peer.0));
     demand!(
         s.settings.checkquorum
             && s.role == Role::Leader
             && is_true
-            && s.is_least_majority(needed)
             && heard.iter().all(|peer| s.voters.contains(&peer.0))
-            && heard.len() + usize::from(s.is_voter()) < needed,
+            && !s.is_majority(&counted),
         "s{} steps down, though it heard {heard} and {:?}",
         s.id,
         s.followers
     );
+    majority::is_told_truly(s.sets(), &counted, needed, joint)?;
     s.leader = None;
     Ok(())
 }
@@ -223,7 +231,7 @@ pub fn is_true_of_silence(s: &mut Server, seen: granary::cluster::NodeView<'_>) 
     if s.role != Role::Leader || !s.settings.checkquorum {
         return Ok(());
     }
-    let (mut heard, mut has_ticked) = (usize::from(s.is_voter()), false);
+    let (mut heard, mut has_ticked) = (Ids::from_iter([s.id]), false);
     for (peer, follower) in &mut s.followers {
         let progress = seen.progress(granary::ids::NodeId(*peer));
         let now = progress.map_or(0, granary::node::progress::Progress::silent_ticks);
@@ -235,17 +243,19 @@ pub fn is_true_of_silence(s: &mut Server, seen: granary::cluster::NodeView<'_>) 
             "s{} heard s{peer} {before} ticks ago, and now {now}",
             s.id
         );
-        heard += usize::from(now < within && s.voters.contains(peer));
+        if now < within {
+            heard.insert(*peer);
+        }
         has_ticked |= now > least;
     }
-    let (voters, still) = &mut s.judged;
-    if *voters != s.voters {
-        (*voters, *still) = (s.voters.clone(), 2);
+    if s.judged.0 != s.sets() {
+        s.judged = (s.sets().to_vec(), 2);
     }
+    let still = &mut s.judged.1;
     let waits = *still > 0;
     *still = still.saturating_sub(u8::from(has_ticked));
     demand!(
-        waits || s.is_majority(heard),
+        waits || s.is_majority(&heard),
         "s{} leads on, and has heard no majority for {within} ticks",
         s.id
     );

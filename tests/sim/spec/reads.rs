@@ -1,6 +1,7 @@
 //! Rules for reads without a log entry (§8, diss. 6.4): a leader answers from its store once it knows what is committed,
 //! and a majority has replied to a heartbeat sent after the request.
 
+use super::majority;
 use super::state::{Asked, Reads, Role, Server, Verdict};
 use granary::cluster::action::Request;
 use granary::cluster::event::{Cause, Outcome, Refusal, UnknownReason};
@@ -31,21 +32,22 @@ pub fn event(s: &mut Server, event: &Event, new: Option<u64>) -> Verdict {
                 s.id
             );
             s.reads.round = round;
-            s.duties.heartbeats_to = Some(s.peers().collect());
+            s.duties.heartbeats_to = Some(s.followers.keys().copied().collect());
             for (_, waits) in s.reads.waiting.iter_mut().filter(|(_, waits)| waits.is_none()) {
                 *waits = Some(round);
             }
         }
-        Event::ReadProved { round, answered, needed, .. } => {
+        Event::ReadProved { round, answered, needed, joint, .. } => {
             let told: BTreeSet<u64> = answered.iter().map(|node| node.0).collect();
+            let counted = s.with_itself(told.iter().copied());
             demand!(
                 s.reads.waiting.first().is_some_and(|(_, waits)| *waits == Some(round))
                     && told == have_answered(s, round)
-                    && s.is_majority(told.len() + usize::from(s.is_voter()))
-                    && s.is_least_majority(needed),
+                    && s.is_majority(&counted),
                 "s{} answers a read by round {round}, which {told:?} have answered",
                 s.id
             );
+            majority::is_told_truly(s.sets(), &counted, needed, joint)?;
             let (request, _) = s.reads.waiting.remove(0);
             s.reads.proved.push((request, round, answered));
         }

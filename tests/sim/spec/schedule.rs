@@ -2,8 +2,8 @@
 //!
 //! The same seed gives the same run. With a rule off it gives the same actions, so any difference is due to that rule.
 
-use super::compare;
 use super::state::{Spec, Verdict};
+use super::{compare, joint};
 use crate::support::loops::LoopGuard;
 use granary::cluster::action::{
     Action, Cut, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
@@ -12,7 +12,7 @@ use granary::cluster::action::{
 use granary::cluster::event::{ArmedCrash, Setting};
 use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus, Setup, TraceHash};
 use granary::command::Serial;
-use granary::ids::{Index, NodeId};
+use granary::ids::{Index, NodeId, NodeSet};
 use granary::node::settings::Backtrack;
 use granary::node::{ChangeKind, MemberChange, Rules};
 use granary::play::parse_play;
@@ -29,6 +29,15 @@ const SERVERS_MAX: u64 = 8;
 const LARGE: usize = 2000;
 /// This many identical timeouts cannot be chance.
 const DRAWS_MIN: usize = 12;
+
+/// How a run changes its members.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Changes {
+    /// Some runs change one server at a time.
+    OneServer,
+    /// Every run asks for new sets of voters, and some also change one server at a time.
+    Joint,
+}
 
 /// A cluster and the specification that follows it.
 pub struct CheckedCluster {
@@ -56,7 +65,8 @@ impl CheckedCluster {
             guard.count();
             let events = &self.buffer.events;
             self.trail.push(self.cluster.trace_hash());
-            for word in events.iter().map(|it| it.fact.word()) {
+            let situations = events.iter().filter_map(|it| joint::situation(&self.spec, it));
+            for word in events.iter().map(|it| it.fact.word()).chain(situations) {
                 if !self.kinds.contains(&word) {
                     self.kinds.push(word);
                 }
@@ -75,15 +85,15 @@ pub struct Run {
     pub events: u64,
     /// The hash of all events after each step.
     pub trail: Vec<TraceHash>,
-    /// The kinds of events that occurred.
+    /// The kinds of events that occurred, and those of [`joint::SITUATIONS`].
     pub kinds: Vec<&'static str>,
 }
 
-pub fn run(rules: Rules, seed: u64) -> Run {
+pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
     let mut rng = SeededRng::new(seed, Purpose::Network, 998, 0);
     let setup = some_setup(rules, seed, &mut rng);
     let mut watched = CheckedCluster::new(&setup);
-    let verdict = act_at_random(&mut watched, &mut rng);
+    let verdict = act_at_random(&mut watched, changes, &mut rng);
     Run {
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
         events: watched.spec.last_event,
@@ -92,7 +102,7 @@ pub fn run(rules: Rules, seed: u64) -> Run {
     }
 }
 
-fn act_at_random(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
+fn act_at_random(watched: &mut CheckedCluster, changes: Changes, rng: &mut SeededRng) -> Verdict {
     watched.act(&Action::Tick(rng.range(0..=40)))?;
     if rng.percent(60) {
         watched.act(&Action::Load(Some(rng.range(2..=9))))?;
@@ -103,6 +113,9 @@ fn act_at_random(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
         let nodes = watched.cluster.view().node_count() as u64;
         if changes_members && rng.percent(12) {
             watched.act(&change_members(nodes, rng))?;
+        }
+        if changes == Changes::Joint && rng.percent(20) {
+            change_voters(watched, rng)?;
         }
         let value = format!("v{number}").repeat(if has_large_values { LARGE } else { 1 });
         let action = if is_turmoil && rng.percent(70) {
@@ -244,6 +257,38 @@ fn change_members(nodes: u64, rng: &mut SeededRng) -> Action {
     let change = MemberChange { what: kinds[random_index(rng, 4)], node: NodeId(node) };
     let asked = if rng.percent(80) { RequestTarget::Leader } else { RequestTarget::Node(one) };
     Action::Submit(asked, Request::Members(change))
+}
+
+/// Asks for a random set of voters, with up to three new servers. A change is over in a few ticks, so faults often follow at
+/// once.
+fn change_voters(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
+    let nodes = watched.cluster.view().node_count() as u64;
+    let last = (nodes + [0, 0, 1, 2, 3][random_index(rng, 5)]).min(SERVERS_MAX).max(nodes);
+    // The number of draws must not depend on the number of servers, which a rule that is off can change.
+    let bits = rng.bits();
+    let is_named = |id: &u64| *id > nodes || (bits >> (2 * id)) & 3 != 0;
+    let mut voters: NodeSet = (1..=last).filter(is_named).map(NodeId).collect();
+    let (one, other) = (NodeId(rng.range(1..=nodes)), NodeId(rng.range(1..=nodes)));
+    if voters.is_empty() {
+        voters.insert(one);
+    }
+    let asked = if rng.percent(90) { RequestTarget::Leader } else { RequestTarget::Node(one) };
+    watched.act(&Action::Submit(asked, Request::Voters(voters)))?;
+    for _ in 0..rng.range(0..=3) {
+        let action = match rng.range(0..=9) {
+            0 => Action::Isolate(NodeSelector::Leader),
+            1 => Action::Node(NodeSelector::Leader, NodeAction::Crash),
+            2 => Action::Node(NodeSelector::These(vec![other]), NodeAction::Elect),
+            3 => Action::Node(NodeSelector::All, NodeAction::Snapshot(None)),
+            4 => Action::Submit(asked, Request::Read { key: b"k1".as_slice().into() }),
+            5 => submit("joint", other, rng),
+            6 => change_members(nodes, rng),
+            _ => Action::Tick(rng.range(1..=4)),
+        };
+        watched.act(&action)?;
+        watched.act(&Action::Tick(rng.range(0..=3)))?;
+    }
+    Ok(())
 }
 
 fn to_process(it: NodeSelector, rng: &mut SeededRng) -> Action {

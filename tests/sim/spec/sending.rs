@@ -9,10 +9,12 @@
 //! | a success | the same | one batch, if `nextIndex` rose and entries were held back |
 //! | a heartbeat | an empty append | one batch, which may be empty |
 
+use super::joint;
 use super::state::{Body, Follower, Packet, Role, Server, Verdict, place};
 use crate::support::loops::LoopGuard;
 use granary::cluster::Fact;
 use granary::node::Event;
+use granary::node::event::{IfJoint, JointStep};
 
 /// The reason that a leader is about to send entries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -34,6 +36,8 @@ pub fn predict_before(s: &mut Server, fact: &Fact) {
             true
         }
         Fact::Node(Event::Commit { .. }) => s.duties.occasion == Some(Occasion::Appended),
+        // The reply that made C_new due is answered first.
+        Fact::Node(Event::Appended { joint: IfJoint(Some(JointStep::End)), .. }) => true,
         _ => false,
     };
     if is_sending {
@@ -64,7 +68,8 @@ pub fn predict(s: &mut Server) {
     }
 }
 
-/// A leader sends heartbeats when they are due, when it is told to, and before it steps down as a removed server.
+/// A leader sends heartbeats when they are due, when it is told to, when it has committed C_new, and before it steps down
+/// as a removed server.
 pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
     demand!(
         s.role == Role::Leader && term == s.term(),
@@ -72,6 +77,10 @@ pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
         s.id,
         s.role
     );
+    if s.duties.heartbeats_to.is_none() && !s.duties.farewells.is_empty() {
+        joint::release_outgoing(s);
+        return Ok(());
+    }
     let is_retiring = !s.is_voter() && s.changed_at <= s.commit;
     let peers = match s.duties.heartbeats_to.take() {
         Some(peers) => peers,
@@ -79,21 +88,25 @@ pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
         None => return Err(format!("s{} sends heartbeats that are not due", s.id)),
     };
     s.idle_ticks = 0;
-    let is_reading = s.reads.waiting.iter().any(|(_, round)| round.is_some());
     for peer in peers {
-        if needs_snapshot(s, peer) || !s.is_pipelining && s.followers[&peer].installing {
-            queue_snapshot(s, peer);
-        } else if !s.is_pipelining && lacks_entries(s, peer) {
-            expect_report_if_resent(s, peer);
-            queue_batch(s, peer);
-        } else if !is_reading {
-            queue_empty_append(s, peer, 0);
-        }
-        if is_reading {
-            queue_empty_append(s, peer, s.reads.round);
-        }
+        queue_heartbeat(s, peer);
     }
     Ok(())
+}
+
+pub fn queue_heartbeat(s: &mut Server, peer: u64) {
+    let is_reading = s.reads.waiting.iter().any(|(_, round)| round.is_some());
+    if needs_snapshot(s, peer) || !s.is_pipelining && s.followers[&peer].installing {
+        queue_snapshot(s, peer);
+    } else if !s.is_pipelining && lacks_entries(s, peer) {
+        expect_report_if_resent(s, peer);
+        queue_batch(s, peer);
+    } else if !is_reading {
+        queue_empty_append(s, peer, 0);
+    }
+    if is_reading {
+        queue_empty_append(s, peer, s.reads.round);
+    }
 }
 
 /// Takes the next message that the leader must send to this follower.

@@ -4,6 +4,7 @@
 //! events.
 
 use super::ids::Ids;
+use super::majority;
 use super::sending::Occasion;
 use granary::cluster::action::Request;
 use granary::cluster::event::{ArmedCrash, Outcome, Retry};
@@ -238,6 +239,8 @@ pub struct Duties {
     pub noop: bool,
     /// Followers whose heartbeats are due.
     pub heartbeats_to: Option<BTreeSet<u64>>,
+    /// Outgoing voters that must be told that C_new is committed.
+    pub farewells: Vec<u64>,
     /// An occasion to send entries, whose messages have not been predicted yet.
     pub occasion: Option<Occasion>,
     /// The appends and snapshots that the leader must send.
@@ -269,6 +272,10 @@ pub struct Server {
     pub voters: Ids,
     pub learners: Ids,
     pub changed_at: u64,
+    /// The old and the new voters, if that configuration is C_old,new. `voters` is then their union.
+    pub joint: Option<[Ids; 2]>,
+    /// The old voters that are not among the new, if that configuration is C_new.
+    pub left_out: Ids,
     pub settings: NodeSettings,
     pub is_pipelining: bool,
     /// The term in which it began as a candidate, until its first tick makes it ask for votes.
@@ -287,8 +294,9 @@ pub struct Server {
     pub votes: Ids,
     /// The servers that have refused their vote in its latest election.
     pub refusals: Ids,
-    /// The voters at the time of its election.
-    pub electorate: Ids,
+    /// Its sets of voters and its votes at the time of its election.
+    pub electorate: Vec<Ids>,
+    pub winning_votes: Ids,
     pub followers: BTreeMap<u64, Follower>,
     /// The leader's own match index, by its disk.
     pub own_match: u64,
@@ -317,14 +325,21 @@ pub struct Server {
     pub hears_now: bool,
     pub timer: Option<Timer>,
     pub timer_earned: bool,
-    /// The voters as last observed, and the ticks of grace that check-quorum still has after they changed.
-    pub judged: (Ids, u8),
+    /// The sets of voters as last observed, and the ticks of grace that check-quorum still has after they changed.
+    pub judged: (Vec<Ids>, u8),
 }
 
 impl Server {
+    /// The servers that it sends entries to when it leads.
     pub fn peers(&self) -> impl Iterator<Item = u64> {
         let learners = self.learners.iter().filter(|id| !self.voters.contains(id));
-        self.voters.iter().chain(learners).copied().filter(|peer| *peer != self.id)
+        let members = self.voters.iter().chain(learners);
+        members.chain(self.outgoing()).copied().filter(|peer| *peer != self.id)
+    }
+
+    /// The voters that C_new leaves out, until it knows that C_new is committed.
+    pub fn outgoing(&self) -> &[u64] {
+        if self.changed_at > self.commit { &self.left_out } else { &[] }
     }
 
     /// All other voters.
@@ -336,19 +351,24 @@ impl Server {
         self.memory.term
     }
 
-    /// Whether `count` is more than half of all voters, whether they are up or not (§5.2).
-    pub fn is_majority(&self, count: usize) -> bool {
-        2 * count > self.voters.len()
+    /// The sets of voters that must each agree: one, or the old and the new.
+    pub fn sets(&self) -> &[Ids] {
+        self.joint.as_ref().map_or(std::slice::from_ref(&self.voters), |sets| sets)
     }
 
-    /// Whether `count` is the smallest majority.
-    pub fn is_least_majority(&self, count: usize) -> bool {
-        self.is_majority(count) && !self.is_majority(count.saturating_sub(1))
+    /// Whether these servers include a majority of each set of voters.
+    pub fn is_majority(&self, servers: &[u64]) -> bool {
+        majority::is_majority(self.sets(), servers)
     }
 
-    /// The voters of its election. A late vote counts as it would have before the win.
-    pub fn electors(&self) -> &Ids {
-        if self.role == Role::Leader { &self.electorate } else { &self.voters }
+    /// These servers and itself.
+    pub fn with_itself(&self, others: impl IntoIterator<Item = u64>) -> Ids {
+        others.into_iter().chain([self.id]).collect()
+    }
+
+    /// The sets of voters of its election. A late vote counts as it would have before the win.
+    pub fn electors(&self) -> &[Ids] {
+        if self.role == Role::Leader { &self.electorate } else { self.sets() }
     }
 
     /// The message being handled, which must be from `from` and not yet settled.

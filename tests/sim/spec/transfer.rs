@@ -8,7 +8,7 @@ use granary::cluster::action::Request;
 use granary::cluster::event::{Outcome, Refusal, TransferFailure};
 use granary::ids::{Index, NodeId};
 use granary::node::Event;
-use granary::node::event::{CampaignDenial, TransferEnd};
+use granary::node::event::{CampaignDenial, ChangeDenial, TransferEnd};
 
 pub fn leader_hands_over(s: &mut Server, event: &Event) -> Verdict {
     demand!(s.role == Role::Leader, "s{} hands leadership over, but does not lead", s.id);
@@ -16,7 +16,7 @@ pub fn leader_hands_over(s: &mut Server, event: &Event) -> Verdict {
         Event::Transferring { to, matched, last } => {
             is_known_of(s, to, matched, last)?;
             demand!(
-                s.other_voters().contains(&to.0),
+                s.other_voters().contains(&to.0) && s.joint.is_none(),
                 "s{} cannot hand its leadership to {to}",
                 s.id
             );
@@ -108,6 +108,9 @@ pub fn answer(s: Option<&Server>, asked: &Asked, outcome: &Outcome) -> Option<Ve
         Outcome::Refused(Refusal::NoVote(other)) => *other == to && !s.voters.contains(&to.0),
         Outcome::Refused(Refusal::Transferring(other)) => {
             to.0 == s.id && s.transfer == Some(other.0)
+        }
+        Outcome::Refused(Refusal::Members(ChangeDenial::Joint)) => {
+            s.role == Role::Leader && s.joint.is_some()
         }
         Outcome::Refused(Refusal::Down) => true,
         _ => false,

@@ -245,7 +245,7 @@ impl Judge<'_> {
         let truth = self.truth;
         let reaches_majority = |s: &Server| {
             let reached = self.reached(s);
-            s.is_majority(reached.iter().filter(|id| s.voters.contains(id)).count())
+            s.is_majority(&reached)
         };
         if !truth.servers_where(reaches_majority).is_empty() {
             return Ok(Judged);
@@ -312,11 +312,14 @@ impl Judge<'_> {
                 s.role == Role::Leader && term <= s.term() || end(id) <= end(s.id)
             };
             let reached = self.reached(s);
-            let reached =
-                reached.iter().filter(|id| counting.contains(id) && supports(**id)).count();
+            let counts = |id: &u64| counting.contains(id) && supports(*id);
+            let reached: Ids = reached.iter().copied().filter(counts).collect();
+            // With `only-voters-count` off, servers without a vote count too.
+            let is_enough =
+                s.is_majority(&reached) || s.joint.is_none() && 2 * reached.len() > s.voters.len();
             let could_lead =
                 (s.role == Role::Leader || s.may_campaign()) && !truth.lacks_committed(s);
-            demand!(!could_lead || !s.is_majority(reached), "s{} reaches {reached}", s.id);
+            demand!(!could_lead || !is_enough, "s{} reaches {reached:?}", s.id);
         }
         Ok(ruling)
     }
