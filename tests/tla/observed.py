@@ -34,7 +34,7 @@ IGNORED_EVENTS = {
 DISCARDING_EVENTS = {"implausible", "request-ignored", "stranger-ignored"}
 
 # Requests that are answered once their entry is committed.
-LOGGED_VERBS = {"set", "del", "get", "learner", "promote", "add", "remove"}
+LOGGED_VERBS = {"set", "del", "get", "learner", "promote", "add", "remove", "members"}
 
 # Stands where an event names an entry that its source does not have. No leader has term 0, so TLC refuses it.
 UNKNOWN_ENTRY = Entry(term=0, value="?")
@@ -229,8 +229,9 @@ class Translator:
     # Logs
 
     def on_appended(self, event: Record) -> None:
-        is_command = event["detail"] == "command"
-        value = request_value(event["cause"]["number"]) if is_command else f"no-op {event['id']}"
+        # A leader appends its no-op and C_new by itself.
+        is_requested = event["detail"] in ("command", "joint")
+        value = request_value(event["cause"]["number"]) if is_requested else f"{event['detail']} {event['id']}"
         for _ in range(event["first"], event["last"] + 1):
             self.add_step("client-request", event["node"], value)
             self.servers[event["node"]].log.append(Entry(event["term"], value))
@@ -294,7 +295,7 @@ class Translator:
     def on_asked(self, event: Record) -> None:
         verb = event["verb"]
         self.requests[event["request"]] = Request(verb, self.highest_commit_index)
-        if verb in ("add", "promote") or (verb == "remove" and event["member"] in self.servers):
+        if verb in ("add", "promote", "members") or (verb == "remove" and event["member"] in self.servers):
             self.changes_of_voters.add(request_value(event["request"]))
 
     def on_answered(self, event: Record) -> None:

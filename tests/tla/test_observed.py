@@ -26,6 +26,13 @@ class UnknownOutput(unittest.TestCase):
         with self.assertRaisesRegex(CheckError, "unknown event `novel`"):
             translate(path_of(asked, campaign, {"event": "novel", "node": "s2"}))
 
+    def test_a_commit_under_joint_consensus_is_cut(self) -> None:
+        asked = {"event": "asked", "request": 1, "verb": "members", "voters": ["s2"]}
+        joint = {"event": "appended", "detail": "joint", "first": 1, "last": 1, "term": 1, "cause": {"number": 1}}
+        commit = {"event": "commit", "detail": "counted", "commit_index": 1, "holders": ["s1", "s2"]}
+        self.assertIsNone(translate(path_of(asked, joint)).cut)
+        self.assertIsNotNone(translate(path_of(asked, joint, commit)).cut)
+
     def test_an_unknown_kind_of_message_is_an_error(self) -> None:
         with self.assertRaisesRegex(CheckError, "unknown kind of message `novel`"):
             translate(path_of({"event": "sent", "detail": "novel", "to": "s1"}))
