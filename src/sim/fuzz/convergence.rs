@@ -12,20 +12,25 @@
 //! final voters are unknown, so liveness is not checked. Non-voters are crashed, or cut off if they have waiting
 //! clients.
 //!
-//! The goals L1 to L7 are defined in [`LivenessGoal`]. First a leader must be elected (L1) and commit the entries that
+//! In runs with joint consensus, liveness is checked even if a change is pending. The core then has a majority of every
+//! configuration that may still count. A server leaves it once the core's leader has no more use for that server.
+//!
+//! The goals L1 to L8 are defined in [`LivenessGoal`]. First a leader must be elected (L1) and commit the entries that
 //! it was elected with (L6, if leaders append a no-op). Then a command must commit (L2) and all logs must become equal
-//! (L3). After that, once no older message is in flight, there must be no election (L4) and no entries sent (L5) for
-//! the longest election timeout. Last, no client may be left waiting (L7), inside or outside the core. If the core gets
-//! stuck, the first of these that applies is reported: no leader, different logs, or a missing commit.
+//! (L3), with no change left unfinished (L8). After that, once no older message is in flight, there must be no election
+//! (L4) and no entries sent (L5) for the longest election timeout. Last, no client may be left waiting (L7), inside or
+//! outside the core. If the core gets stuck, the first of these that applies is reported: no leader, different logs, or a
+//! missing commit.
 //!
 //! The time limit restarts with each sign of progress: a leader is elected, an index commits, or a follower's
 //! `matchIndex` rises or its `nextIndex` falls. There is also an overall limit, for a core that elects leaders for ever.
 
+use super::configurations::{is_quorum_of_every_config, settled_config};
 use super::goals::LivenessGoal;
 use super::schedule::on_node;
 use super::trial::Trial;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
-use crate::raft::log::{Config, LogPosition, wire};
+use crate::raft::log::LogPosition;
 use crate::raft::node::{Event, Role};
 use crate::raft::rng::SeededRng;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
@@ -53,6 +58,8 @@ pub struct Convergence {
     pub core: NodeSet,
     /// The actions that give each server outside the core a permanent fault.
     pub left_out: Vec<Action>,
+    /// Whether a change may be pending, so that some servers of the core may turn out to be no voters.
+    pub follows_changes: bool,
 }
 
 impl Convergence {
@@ -74,24 +81,62 @@ impl Convergence {
 
         let mut actions = Vec::new();
         for non_voter in view.nodes().filter(|node| !voters.contains(node.id())) {
-            // A crash would answer its clients, and so hide any that are left waiting (L7).
-            let fault =
-                if has_clients(non_voter) { PermanentFault::CutOff } else { PermanentFault::Down };
-            actions.extend(fault.actions(non_voter.id(), core));
+            actions.extend(PermanentFault::for_non_voter(non_voter).actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
         let allows_deaf = settings.prevote || settings.checkquorum;
-        for node in voters.difference(core).iter() {
-            let fault = PermanentFault::draw(allows_deaf, rng);
-            actions.extend(fault.actions(node, core));
-            // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
-            if fault == PermanentFault::Deaf && !settings.checkquorum {
-                actions.push(on_node(node, NodeAction::Crash));
-                actions.push(on_node(node, NodeAction::Restart));
+        actions.extend(draw_faults(view, voters.difference(core), core, allows_deaf, rng));
+        Some(Self { core, left_out: actions, follows_changes: false })
+    }
+
+    /// Draws a core that can finish any pending change. No disk may be damaged, and no server paused.
+    pub(super) fn draw_during_changes(view: ClusterView<'_>, rng: &mut SeededRng) -> Self {
+        let servers = NodeSet::first(view.node_count() as u64);
+        let mut core = servers;
+        for _ in servers.iter() {
+            let mut smaller_core = core;
+            smaller_core.remove(NodeId(rng.range(1..=servers.len() as u64)));
+            if is_quorum_of_every_config(view, smaller_core) {
+                core = smaller_core;
             }
         }
-        Some(Self { core, left_out: actions })
+        // Without pre-vote, a deaf server may call for a forced election, and the best candidate may have no vote.
+        let allows_deaf = view.setup().node.prevote;
+        let left_out = draw_faults(view, servers.difference(core), core, allows_deaf, rng);
+        Self { core, left_out, follows_changes: true }
     }
+
+    /// Whether the core is large enough to make progress.
+    fn is_quorum(&self, view: ClusterView<'_>) -> bool {
+        if self.follows_changes {
+            return !view.nodes().any(NodeView::is_paused)
+                && is_quorum_of_every_config(view, self.core);
+        }
+        settled_config(view).is_some_and(|config| {
+            self.core.difference(config.voters).is_empty() && self.core.len() >= config.majority()
+        })
+    }
+}
+
+/// The actions that give each of `nodes` a random permanent fault.
+fn draw_faults(
+    view: ClusterView<'_>,
+    nodes: NodeSet,
+    core: NodeSet,
+    allows_deaf: bool,
+    rng: &mut SeededRng,
+) -> Vec<Action> {
+    let mut actions = Vec::new();
+    for node in nodes.iter() {
+        let fault = PermanentFault::draw(allows_deaf, rng);
+        actions.extend(fault.actions(node, core));
+        // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
+        if fault == PermanentFault::Deaf && !view.setup().node.checkquorum {
+            actions.push(on_node(node, NodeAction::Crash));
+            actions.push(on_node(node, NodeAction::Restart));
+        }
+    }
+    actions
 }
 
 /// A fault that keeps a server out of the core for ever.
@@ -108,6 +153,11 @@ enum PermanentFault {
 }
 
 impl PermanentFault {
+    /// A crash would answer the server's clients, and so hide any that are left waiting (L7).
+    fn for_non_voter(node: NodeView<'_>) -> Self {
+        if has_clients(node) { Self::CutOff } else { Self::Down }
+    }
+
     fn draw(allows_deaf: bool, rng: &mut SeededRng) -> Self {
         // Rolls 5 to 7 are deafness: three chances in eight, if it is allowed.
         let roll_max = if allows_deaf { 7 } else { 4 };
@@ -137,32 +187,6 @@ impl PermanentFault {
             Self::Deaf => core.iter().map(|member| cut(member, node)).collect(),
         }
     }
-}
-
-/// The final voters; `None` if a membership change may be pending.
-fn settled_config(view: ClusterView<'_>) -> Option<Config> {
-    if !view.has_changed_members() {
-        return Some(view.config());
-    }
-    let live_nodes = view.nodes().filter(|node| node.is_up());
-    let most_advanced = live_nodes.max_by_key(|node| node.commit_index())?;
-    let commit = most_advanced.commit_index();
-    // A change may be hidden in two places. A paused server may have a membership request queued. And a snapshot beyond
-    // `commit` may contain a change that only a crashed server knows to be committed.
-    let may_have_pending_change = |node: NodeView<'_>| {
-        let has_later_snapshot = node.log().base().index > commit;
-        node.is_paused() || has_later_snapshot || has_change_after(node, commit)
-    };
-    if view.nodes().any(may_have_pending_change) {
-        return None;
-    }
-    Some(Config { voters: most_advanced.members_at(commit).voters })
-}
-
-/// Whether a node's log has a membership change after this index.
-fn has_change_after(node: NodeView<'_>, index: Index) -> bool {
-    let mut later_entries = node.log().iter_from(index.next());
-    later_entries.any(|entry| entry.payload.as_bytes().first() == Some(&wire::MEMBERS))
 }
 
 fn has_clients(node: NodeView<'_>) -> bool {
@@ -198,10 +222,7 @@ fn healing_actions(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
 /// Ends the faults, and runs until the core has met every goal or missed one. The goals are checked only if the core is
 /// a majority and all its servers are up.
 pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
-    let is_majority = settled_config(trial.view()).is_some_and(|config| {
-        let non_voters = convergence.core.difference(config.voters);
-        non_voters.is_empty() && convergence.core.len() >= config.majority()
-    });
+    let is_quorum = convergence.is_quorum(trial.view());
     for action in healing_actions(trial.view(), convergence.core) {
         trial.act(action);
     }
@@ -210,20 +231,26 @@ pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
     }
     let view = trial.view();
     let is_up = |node| view.node(node).is_some_and(NodeView::is_up);
-    if is_majority && convergence.core.iter().all(is_up) {
-        check_liveness(trial, convergence.core);
+    if is_quorum && convergence.core.iter().all(is_up) {
+        check_liveness(trial, convergence);
     }
 }
 
-fn check_liveness(trial: &mut Trial<'_>, core: NodeSet) {
-    let mut monitor = LivenessMonitor::new(trial, core);
+fn check_liveness(trial: &mut Trial<'_>, convergence: &Convergence) {
+    let mut monitor = LivenessMonitor::new(trial, convergence.core);
     while !monitor.trial.is_over() {
+        if convergence.follows_changes {
+            monitor.dismiss_non_voters();
+        }
         match monitor.next_step() {
             NextStep::Missed(goal) => {
                 monitor.trial.record_missed_goal(goal);
                 return;
             }
-            NextStep::Reached => return,
+            NextStep::Reached => {
+                monitor.trial.has_come_to_rest = true;
+                return;
+            }
             NextStep::Submit(leader) => monitor.submit(leader),
             NextStep::Elect(node) => {
                 monitor.act(on_node(node, NodeAction::Elect));
@@ -296,6 +323,24 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
             last_campaign_at: 0,
             has_voted_for_outsider: false,
             trial,
+        }
+    }
+
+    /// Takes the servers out of the core that its leader neither counts nor still sends to. One that has not heard of its
+    /// removal, or that has a change which the leader lacks, would start elections for ever.
+    fn dismiss_non_voters(&mut self) {
+        let Some(raft) = self.core_leader().and_then(|leader| self.leader_view(leader).raft())
+        else {
+            return;
+        };
+        let mut kept = raft.members().voters.union(raft.outgoing());
+        kept.insert(raft.id());
+        for node in self.core.difference(kept).iter() {
+            self.core.remove(node);
+            let view = self.trial.view().node(node).expect("the core is in the cluster");
+            for action in PermanentFault::for_non_voter(view).actions(node, self.core) {
+                self.act(action);
+            }
         }
     }
 
@@ -405,12 +450,13 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
         let leader = self.leader_view(leader);
         let last = leader.log().last();
         let term = leader.hard_state().term;
-        self.core_nodes().all(|node| {
-            node.hard_state().term == term
-                && node.log().last() == last
-                && node.commit_index() == last.index
-                && node.applied_index() == last.index
-        })
+        leader.members().joint.is_none()
+            && self.core_nodes().all(|node| {
+                node.hard_state().term == term
+                    && node.log().last() == last
+                    && node.commit_index() == last.index
+                    && node.applied_index() == last.index
+            })
     }
 
     /// Whether a request waits at a server that could answer it. Writes and reads at a leader outside the core do not
@@ -443,6 +489,8 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
             LivenessGoal::Inherits
         } else if self.core_nodes().any(|node| node.commit_index() < last.index) {
             LivenessGoal::Commits
+        } else if leader.members().joint.is_some() {
+            LivenessGoal::FinishesChange
         } else if self.disturbed_by.is_none() && self.has_waiting_clients() {
             LivenessGoal::Answers
         } else {

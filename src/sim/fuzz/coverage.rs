@@ -6,7 +6,9 @@
 use super::marks::{CoverageMark, Marks};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term, Tick};
 use crate::raft::log::LogPosition;
-use crate::raft::node::event::{AppendDenial, CommitCause, CommitHold, VoteIgnoreReason};
+use crate::raft::node::event::{
+    AppendDenial, CommitCause, CommitHold, IfJoint, MembersCause, VoteIgnoreReason,
+};
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageKind;
 use crate::sim::check::Checker;
@@ -33,6 +35,8 @@ pub(super) struct Coverage {
     /// The entries of the requests whose outcome is unknown.
     unknown_entries: Vec<LogPosition>,
     elections_won: u64,
+    /// The nodes that have reported C_old,new as their configuration since they last started.
+    joint_nodes: NodeSet,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -79,6 +83,7 @@ impl Coverage {
             pending_entries: BTreeMap::new(),
             unknown_entries: Vec::new(),
             elections_won: 0,
+            joint_nodes: NodeSet::EMPTY,
         }
     }
 
@@ -90,6 +95,13 @@ impl Coverage {
             Fact::Sent { .. } | Fact::Delivered { .. } | Fact::Durable { .. } => return,
             Fact::Lost { why: Loss::QueueFull, .. } => self.marks.hit(CoverageMark::QueueOverflow),
             Fact::Answered { request, outcome } => self.on_answered(*request, outcome),
+            Fact::Node(Event::Leader { joint: IfJoint(Some(_)), .. }) => {
+                self.marks.hit(CoverageMark::JointElected);
+            }
+            Fact::Node(Event::Configured { why, new_voters, .. }) => {
+                self.on_configured(event.node, Some(*why), new_voters.0.is_some());
+            }
+            Fact::Restarted { .. } => self.on_configured(event.node, None, false),
             _ => {}
         }
         let Some(slot) = event.node.map(NodeId::slot).filter(|slot| *slot < self.nodes.len())
@@ -113,6 +125,20 @@ impl Coverage {
                 }
             }
             _ => {}
+        }
+    }
+
+    fn on_configured(&mut self, node: Option<NodeId>, why: Option<MembersCause>, is_joint: bool) {
+        let Some(node) = node else { return };
+        if why == Some(MembersCause::Deleted) && self.joint_nodes.contains(node) {
+            self.marks.hit(CoverageMark::JointDeleted);
+        } else if why == Some(MembersCause::Installed) && is_joint {
+            self.marks.hit(CoverageMark::JointInstalled);
+        }
+        if is_joint {
+            self.joint_nodes.insert(node);
+        } else {
+            self.joint_nodes.remove(node);
         }
     }
 

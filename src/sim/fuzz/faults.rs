@@ -71,6 +71,8 @@ table! {
     Snapshots("snapshots", Frequency::Recurring),
     /// Servers are added, as learners or at once, promoted and removed.
     Members("members", Frequency::Seldom),
+    /// With --joint: `members` replaces any number of voters at once, by joint consensus.
+    Joint("joint", Frequency::OnRequest),
 }
 
 /// How a kind of fault is applied.
@@ -84,4 +86,6 @@ pub enum Frequency {
     Seldom,
     /// Client requests, which recur at short intervals and are enabled in three quarters of all runs.
     Clients,
+    /// Like `Recurring`, but enabled in all runs or in none, as the options say.
+    OnRequest,
 }

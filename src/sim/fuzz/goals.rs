@@ -1,6 +1,6 @@
 //! Lists the liveness goals that a healthy majority must meet once the faults have stopped.
 //!
-//! The table of Raft's rules uses the same names, L1 to L7, to say which goal fails when a rule is off.
+//! The table of Raft's rules uses these names to say which goal fails when a rule is off.
 
 use crate::raft::table::table;
 
@@ -21,4 +21,6 @@ table! {
     Inherits("L6"),
     /// Every request is answered or refused, except at a leader that is cut off from its majority.
     Answers("L7"),
+    /// A change by joint consensus is finished, unless its entry is deleted.
+    FinishesChange("L8"),
 }

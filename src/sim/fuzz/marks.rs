@@ -1,5 +1,6 @@
 //! Lists the coverage marks: situations, such as a split vote, that fuzzing should reach in at least one run.
 
+use super::options::FuzzOptions;
 use crate::raft::table::table;
 use std::ops::AddAssign;
 
@@ -52,6 +53,25 @@ table! {
     WrongHint("wrong-hint"),
     /// A message was lost because its link was full.
     QueueOverflow("queue-overflow"),
+    /// With --joint: a server won an election under C_old,new.
+    JointElected("joint-elected"),
+    /// With --joint: a server deleted C_old,new from its log.
+    JointDeleted("joint-deleted"),
+    /// With --joint: a server got C_old,new in a snapshot.
+    JointInstalled("joint-installed"),
+}
+
+impl CoverageMark {
+    /// The marks that runs with these options can hit.
+    pub fn possible(options: &FuzzOptions) -> impl Iterator<Item = Self> {
+        let needs_joint =
+            |mark| matches!(mark, Self::JointElected | Self::JointDeleted | Self::JointInstalled);
+        // Runs with joint consensus damage no disk.
+        let is_possible = move |mark: &Self| {
+            if options.has_joint() { *mark != Self::DamageRefused } else { !needs_joint(*mark) }
+        };
+        MARKS.iter().map(|row| row.name).filter(is_possible)
+    }
 }
 
 /// How often each mark was hit.
@@ -68,9 +88,9 @@ impl Marks {
         self.0[mark as usize]
     }
 
-    /// The marks that were never hit.
-    pub fn missing(&self) -> impl Iterator<Item = CoverageMark> {
-        MARKS.iter().map(|row| row.name).filter(|mark| self.count(*mark) == 0)
+    /// The marks that runs with these options can hit, but never did.
+    pub fn missing(&self, options: &FuzzOptions) -> impl Iterator<Item = CoverageMark> {
+        CoverageMark::possible(options).filter(|mark| self.count(*mark) == 0)
     }
 }
 

@@ -12,6 +12,7 @@
 //! only on the seed and the [`FuzzOptions`], so seeds can be divided among any number of workers. This module uses no
 //! threads, files or clocks. Read [`swarm`], then `schedule` and [`convergence`].
 
+mod configurations;
 pub mod convergence;
 mod coverage;
 pub mod faults;

@@ -1,6 +1,6 @@
 //! Options for random runs. Given these, a seed determines its whole run.
 
-use crate::raft::node::Rules;
+use crate::raft::node::{RuleName, Rules};
 use crate::raft::storage::DiskFlaw;
 use crate::raft::table::table;
 
@@ -19,6 +19,8 @@ pub struct FuzzOptions {
     /// How many ticks the faults last, 1 to [`FUZZED_TICKS_MAX`]; `None` for the profile's default.
     pub ticks: Option<u64>,
     pub rules: Rules,
+    /// Whether to ask for joint consensus. See [`Self::has_joint`].
+    pub joint: bool,
     /// A storage bug to inject into every disk.
     pub flaw: Option<DiskFlaw>,
     /// The memory limit of a run, in bytes. A run that reaches it ends.
@@ -30,6 +32,12 @@ impl FuzzOptions {
     pub fn ticks(&self) -> u64 {
         self.ticks.unwrap_or(self.profile.row().ticks)
     }
+
+    /// Whether the runs change their voters by joint consensus. Switching off one of its rules would mean nothing otherwise.
+    pub fn has_joint(&self) -> bool {
+        let rules = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
+        self.joint || rules.into_iter().any(|rule| !self.rules.is_on(rule))
+    }
 }
 
 impl Default for FuzzOptions {
@@ -39,6 +47,7 @@ impl Default for FuzzOptions {
             nodes: None,
             ticks: None,
             rules: Rules::ALL,
+            joint: false,
             flaw: None,
             memory: u64::MAX,
         }

@@ -9,6 +9,7 @@ use super::trial::{Alarm, Logging, StopCondition, Trial};
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::node::Role;
 use crate::sim::check::Violation;
+use crate::sim::cluster::action::{NodeAction, NodeSelector};
 use crate::sim::cluster::{Action, NodeView, Setup};
 use crate::sim::play::Condition;
 
@@ -44,6 +45,8 @@ pub struct RunResult {
     pub marks: Marks,
     /// Whether it ended at the memory limit.
     pub is_full: bool,
+    /// Whether liveness was checked, and every goal was met.
+    pub has_come_to_rest: bool,
 }
 
 /// A node's state at the end of a run.
@@ -89,6 +92,7 @@ impl RunResult {
             events: trial.event_count,
             marks: trial.coverage.marks,
             is_full: trial.is_full,
+            has_come_to_rest: trial.has_come_to_rest,
             done: trial.action_log.into_actions(),
             fault_count,
         }
@@ -133,12 +137,20 @@ fn simulate_seed(
     trial.bytes_max = options.memory;
     let mut schedule = Schedule::new(&swarm);
     run_fault_phase(&mut trial, &mut schedule, swarm.ticks);
+    if options.has_joint() {
+        // A change that is queued at a paused server must be known before the core is drawn.
+        trial.act(Action::Node(NodeSelector::All, NodeAction::Resume));
+    }
     let fault_count = trial.action_log.count;
     let setup = swarm.setup.clone();
     let mut case = Case { setup, fault_actions: Vec::new(), convergence: None };
     if !trial.is_over() {
         let mut rng = Swarm::convergence_rng(seed);
-        case.convergence = Convergence::draw(trial.view(), schedule.damaged_nodes, &mut rng);
+        case.convergence = if options.has_joint() {
+            Some(Convergence::draw_during_changes(trial.view(), &mut rng))
+        } else {
+            Convergence::draw(trial.view(), schedule.damaged_nodes, &mut rng)
+        };
         if let Some(convergence) = &case.convergence {
             convergence::converge(&mut trial, convergence);
         }

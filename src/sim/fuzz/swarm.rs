@@ -51,7 +51,7 @@ impl Swarm {
         setup.node = draw_node_settings(&mut rng);
         let mut swarm = Self { setup, ticks: options.ticks(), recurring: Vec::new() };
         for row in FAULTS {
-            swarm.draw_fault(row.name, row.frequency);
+            swarm.draw_fault(row.name, row.frequency, options);
         }
         swarm
     }
@@ -68,13 +68,16 @@ impl Swarm {
     }
 
     /// Decides whether this run has a kind of fault, and how strong or frequent it is.
-    fn draw_fault(&mut self, fault: FaultKind, frequency: Frequency) {
+    fn draw_fault(&mut self, fault: FaultKind, frequency: Frequency, options: &FuzzOptions) {
         let mut rng =
             SeededRng::new(self.setup.seed, Purpose::Faults, fault_stream(fault), BEFORE_RUN);
         let roll = rng.range(0..=7);
         let bits = rng.bits();
         // Chance of being enabled: ordinary faults 4/8, rare faults 2/8, client requests 6/8.
         let is_enabled = match frequency {
+            // A change could make the damaged disks a majority, so no change is made once a disk is damaged.
+            _ if fault == FaultKind::Rot && options.has_joint() => false,
+            Frequency::OnRequest => options.has_joint(),
             Frequency::Strength(_) | Frequency::Recurring => roll < 4,
             Frequency::Seldom => roll >= 6,
             Frequency::Clients => roll < 6,
@@ -84,7 +87,7 @@ impl Swarm {
         }
         match frequency {
             Frequency::Strength(max) => self.set_strength(fault, 1 + bits % max),
-            Frequency::Recurring | Frequency::Seldom => {
+            Frequency::Recurring | Frequency::Seldom | Frequency::OnRequest => {
                 self.recurring.push((fault, one_of(&FAULT_INTERVALS, bits)));
             }
             Frequency::Clients => self.recurring.push((fault, one_of(&REQUEST_INTERVALS, bits))),

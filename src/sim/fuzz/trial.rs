@@ -131,6 +131,8 @@ pub(super) struct Trial<'a> {
     pub(super) coverage: Coverage,
     pub(super) action_log: ActionLog,
     pub(super) missed_goal: Option<LivenessGoal>,
+    /// Whether every liveness goal was met.
+    pub(super) has_come_to_rest: bool,
     /// The condition that was searched for, once it holds.
     pub(super) reached: Option<Condition>,
     pub(super) event_count: u64,
@@ -166,6 +168,7 @@ impl<'a> Trial<'a> {
                 ends_with_ticks: false,
             },
             missed_goal: None,
+            has_come_to_rest: false,
             reached: None,
             event_count: 0,
             bytes_max: u64::MAX,

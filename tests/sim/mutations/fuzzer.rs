@@ -131,7 +131,7 @@ fn a_saved_random_run_with_a_rule_off_ends_in_the_same_state() {
 }
 
 /// Asserts that a run's play ends at the same tick, with every server in the same state.
-fn assert_saved_ends_as(case: &Case, ending: &RunResult, told: &str) {
+pub fn assert_saved_ends_as(case: &Case, ending: &RunResult, told: &str) {
     let play = script(case, ending, "saved").expect("its disks have no flaw");
     let (run, verdict) = run_play(&play, BUDGET, &mut NoObserver);
     let stands: Vec<_> = run.view().nodes().map(NodeSummary::of).collect();
@@ -149,6 +149,7 @@ fn a_command_refused_during_a_leadership_transfer_is_submitted_again() {
         convergence: Some(Convergence {
             core: NodeSet::first(2),
             left_out: vec![to(3, NodeAction::Crash)],
+            follows_changes: false,
         }),
     };
     let ending = run_case(&case, &StopCondition::Any);

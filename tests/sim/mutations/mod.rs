@@ -9,6 +9,7 @@
 //! `GRANARY_SEEDS` sets a different number of seeds.
 
 mod fuzzer;
+mod joint;
 mod table;
 
 use crate::support::effort::short_or_long;
@@ -87,16 +88,16 @@ fn without_pipelining_the_correct_engine_raises_no_alarm_and_reaches_every_cover
 }
 
 fn assert_silent_with_every_mark(rules: Rules, seeds: u64) {
-    let outcomes = run_in_parallel(0..seeds, |seed| {
-        search_seed(seed, &FuzzOptions { rules, ..FuzzOptions::default() }, &StopCondition::Any)
-    });
+    let options = FuzzOptions { rules, ..FuzzOptions::default() };
+    let outcomes =
+        run_in_parallel(0..seeds, |seed| search_seed(seed, &options, &StopCondition::Any));
     let mut summary = Summary::default();
     for outcome in &outcomes {
         let alarm = outcome.ending.alarm(&StopCondition::Any);
         assert_eq!(alarm, None, "{}", describe(outcome));
         summary.add(outcome);
     }
-    let missing: Vec<CoverageMark> = summary.marks.missing().collect();
+    let missing: Vec<CoverageMark> = summary.marks.missing(&options).collect();
     assert_eq!(missing, [], "never seen");
 }
 

@@ -48,13 +48,18 @@ pub struct FuzzArgs {
     /// Run with `set pipeline off`, as in Figure 2
     #[arg(long)]
     no_pipeline: bool,
+    /// Also change the voters by joint consensus
+    ///
+    /// The runs then use `members`. Switching off both-majorities or joint-commits-first implies this option.
+    #[arg(long)]
+    joint: bool,
     #[command(flatten)]
     rules: RulesOff,
     /// Give every disk a flaw that `help faults` lists
     #[arg(long, value_name = "FLAW", hide_possible_values = true,
         value_parser = one_of(DISK_FLAWS.iter().map(|row| (row.word, row.name))))]
     flaw: Option<DiskFlaw>,
-    /// Save plays of the findings in this folder
+    /// Folder for the plays of the findings
     #[arg(long, value_name = "DIR", default_value = OUT_DEFAULT, value_hint = ValueHint::DirPath)]
     pub out: PathBuf,
     /// Number of threads [default: one per processor]
@@ -80,6 +85,7 @@ impl FuzzArgs {
             nodes: self.nodes,
             ticks: self.ticks,
             rules: self.rules.apply_to(Rules::ALL.with_pipelining(!self.no_pipeline)),
+            joint: self.joint,
             flaw: self.flaw,
             memory: self.memory / (self.jobs() as u64 + 1),
         }

@@ -132,6 +132,9 @@ impl<'a> Findings<'a> {
         if !options.rules.is_pipelining() {
             parts.push("--no-pipeline".to_owned());
         }
+        if options.joint {
+            parts.push("--joint".to_owned());
+        }
         for rule in options.rules.off() {
             parts.push(format!("--break {rule}"));
         }

@@ -1,7 +1,7 @@
 //! The `fuzz` command: runs seeds on a pool of threads. `crate::sim::fuzz` defines a single run.
 //!
 //! Outcomes are reported in seed order, so the output does not depend on the number of threads. A "mark" is a coverage
-//! counter: it counts how often one of the situations in [`MARKS`] occurs.
+//! counter: it counts how often one of the situations of [`CoverageMark`] occurs.
 
 pub mod args;
 mod findings;
@@ -14,7 +14,9 @@ use crate::cli::os;
 use crate::cli::output::{Output, print_error};
 use crate::cli::start::parse_condition;
 use crate::sim::fuzz::options::FUZZED_NODES_MAX;
-use crate::sim::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, search_seed};
+use crate::sim::fuzz::{
+    CoverageMark, FuzzOptions, SeedOutcome, StopCondition, Summary, search_seed,
+};
 use crate::tui::frontends::terminal::panics;
 use anyhow::{Context, Result};
 use args::FuzzArgs;
@@ -73,9 +75,9 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
     search.run(&mut reporter);
     let (summary, finding_count) = reporter.finish();
     if args.json {
-        out.json(&summary_line(&summary, finding_count));
+        out.json(&summary_line(&summary, &options, finding_count));
     } else {
-        print_summary(&summary, &mut out);
+        print_summary(&summary, &options, &mut out);
         if finding_count == 0
             && let Some(condition) = &args.until
         {
@@ -110,7 +112,8 @@ fn problems(summary: &Summary, options: &FuzzOptions) -> Vec<String> {
             options.memory / 1024
         ));
     }
-    let missing_marks: Vec<_> = summary.marks.missing().map(|mark| mark.to_string()).collect();
+    let missing_marks: Vec<_> =
+        summary.marks.missing(options).map(|mark| mark.to_string()).collect();
     if options.profile.row().needs_marks && !missing_marks.is_empty() {
         problems.push(format!(
             "--profile {} fails unless every mark is seen, and no run had {}",
@@ -254,14 +257,15 @@ impl Reporter<'_> {
     }
 }
 
-fn summary_line(summary: &Summary, finding_count: u64) -> String {
+fn summary_line(summary: &Summary, options: &FuzzOptions, finding_count: u64) -> String {
     let alarms = summary.alarms.iter().map(|(alarm, count)| (alarm.to_string(), *count)).collect();
-    let marks = MARKS.iter().map(|row| (row.word, summary.marks.count(row.name))).collect();
+    let counted = |mark: CoverageMark| (mark.row().word, summary.marks.count(mark));
+    let marks = CoverageMark::possible(options).map(counted).collect();
     let Summary { seeds, ticks, events, full, .. } = *summary;
     SummaryLine { seeds, ticks, events, found: finding_count, alarms, marks, full }.to_json(None)
 }
 
-fn print_summary(summary: &Summary, out: &mut Output) {
+fn print_summary(summary: &Summary, options: &FuzzOptions, out: &mut Output) {
     let alarms: Vec<_> =
         summary.alarms.iter().map(|(alarm, count)| format!("{alarm} in {count}")).collect();
     let result = if alarms.is_empty() { "nothing found".to_owned() } else { alarms.join(", ") };
@@ -269,10 +273,10 @@ fn print_summary(summary: &Summary, out: &mut Output) {
     out.line(&format!("{seeds} seeds, {ticks} ticks, {events} events: {result}"));
     let mut seen_marks = Vec::new();
     let mut missing_marks = Vec::new();
-    for mark in MARKS {
-        match summary.marks.count(mark.name) {
-            0 => missing_marks.push(mark.word),
-            count => seen_marks.push(format!("{} {count}", mark.word)),
+    for mark in CoverageMark::possible(options) {
+        match summary.marks.count(mark) {
+            0 => missing_marks.push(mark.row().word),
+            count => seen_marks.push(format!("{mark} {count}")),
         }
     }
     if !seen_marks.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::{KEYS, Schedule, label, on_node};
 use crate::raft::command::Serial;
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::MessageKind;
@@ -29,6 +29,8 @@ const RESTART_TICKS_MAX: u64 = 10;
 const TEAR_BYTES_MAX: u64 = 199;
 /// The number of clients with sessions, whose commands carry serial numbers.
 const SESSION_CLIENTS: u64 = 3;
+/// The most new servers that one change of voters names.
+const NEWCOMERS_MAX: u64 = 3;
 /// The rates of faulty clocks, in thousandths.
 const CLOCK_RATES: [u64; 7] = [0, 100, 300, 700, 1500, 3000, 10_000];
 
@@ -78,6 +80,7 @@ impl Injector<'_> {
             FaultKind::Retries => self.submit_numbered_command(),
             FaultKind::Snapshots => self.take_snapshot(),
             FaultKind::Members => self.change_members(),
+            FaultKind::Joint => self.change_voters(),
         }
     }
 
@@ -426,6 +429,23 @@ impl Injector<'_> {
         {
             self.act(Action::Submit(recipient, Request::Transfer { to: successor }));
         }
+    }
+
+    /// Asks for a random set of voters, which may include new servers.
+    fn change_voters(&mut self) {
+        let recipient = self.draw_recipient();
+        let fallback = self.draw_node();
+        let newcomers = self.rng.range(0..=NEWCOMERS_MAX);
+        // Each existing server is named with a probability of 3/4.
+        let mask = self.rng.bits() | self.rng.bits();
+        let count = self.node_count();
+        let new_servers = (count + 1..=FUZZED_NODES_MAX.min(count + newcomers)).map(NodeId);
+        let mut voters: NodeSet =
+            shapes::nodes_in_mask(count, mask).into_iter().chain(new_servers).collect();
+        if voters.is_empty() {
+            voters.insert(fallback);
+        }
+        self.act(Action::Submit(recipient, Request::Voters(voters)));
     }
 }
 
