@@ -113,7 +113,8 @@ impl TraceWriter {
                     line["wiped"] = true.into();
                 }
                 lines.push(line);
-                let voters = view.node(node).map(|node| node.members().voters).unwrap_or_default();
+                let voters =
+                    view.node(node).map(|node| node.members().old_voters()).unwrap_or_default();
                 self.write_members(node, voters, lines);
             }
             Fact::Node(Event::Configured { voters, .. }) => self.write_members(node, voters, lines),
@@ -142,6 +143,9 @@ impl TraceWriter {
 
     /// Writes a `members` line if a server's voters have changed. Before the first change, it also writes one for each
     /// initial voter.
+    ///
+    /// A line has one set of voters, so for `C_old,new` it names the old set. Whatever a server decides under `C_old,new` has a
+    /// majority of that set, whereas it need not have a majority of the union.
     fn write_members(&mut self, node: NodeId, voters: NodeSet, lines: &mut Vec<Value>) {
         if self.voters.is_empty() && voters != self.initial_voters {
             for voter in self.initial_voters.iter() {

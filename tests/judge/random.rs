@@ -30,14 +30,21 @@ fn seeds(usual: Range<u64>) -> Range<u64> {
 }
 
 fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
-    watched_trace_of(seed, rules, |_, _| {})
+    watched_trace_of(seed, with_rules(rules), |_, _| {})
+}
+
+fn with_rules(rules: Rules) -> FuzzOptions {
+    FuzzOptions { rules, ..FuzzOptions::default() }
 }
 
 /// `watch` gets the number of lines so far and the cluster, after each action.
-fn watched_trace_of(seed: u64, rules: Rules, mut watch: impl FnMut(usize, &Cluster)) -> Vec<Value> {
+fn watched_trace_of(
+    seed: u64,
+    options: FuzzOptions,
+    mut watch: impl FnMut(usize, &Cluster),
+) -> Vec<Value> {
     let ticks = if seed.is_multiple_of(16) { 1000 } else { 250 };
-    let options =
-        FuzzOptions { rules, ticks: Some(ticks), memory: 1 << 26, ..FuzzOptions::default() };
+    let options = FuzzOptions { ticks: Some(ticks), memory: 1 << 26, ..options };
     let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
     let mut cluster = Cluster::new(outcome.case.setup);
     let (mut writer, mut happened, mut lines) =
@@ -150,18 +157,29 @@ fn merged(lines: &[&Value]) -> TraceReport {
 
 #[test]
 fn no_run_is_accused_however_threads_move_its_lines() {
-    assert_not_accused(Rules::ALL, seeds(0..60));
+    assert_not_accused(with_rules(Rules::ALL), seeds(0..60));
 }
 
 #[test]
 fn no_run_without_pipelining_is_accused_however_threads_move_its_lines() {
-    assert_not_accused(Rules::ALL.with_pipelining(false), seeds(0..short_or_long(20, 60)));
+    assert_not_accused(
+        with_rules(Rules::ALL.with_pipelining(false)),
+        seeds(0..short_or_long(20, 60)),
+    );
 }
 
-fn assert_not_accused(rules: Rules, seeds: Range<u64>) {
+#[test]
+fn no_run_is_accused_when_its_voters_change_by_joint_consensus() {
+    for is_pipelining in [true, false] {
+        let options = with_rules(Rules::ALL.with_pipelining(is_pipelining));
+        assert_not_accused(FuzzOptions { joint: true, ..options }, seeds(0..short_or_long(20, 60)));
+    }
+}
+
+fn assert_not_accused(options: FuzzOptions, seeds: Range<u64>) {
     let (mut wrong, mut total, mut passed) = (Vec::new(), 0, 0);
     for seed in seeds.clone().chain(ONCE_ACCUSED) {
-        let lines = trace_of(seed, rules);
+        let lines = watched_trace_of(seed, options, |_, _| {});
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let moved = with_threads(&lines, [0, 3, 10, 40, 400][rng.random_range(0..5)], &mut rng);
         let text = text(moved.iter().copied());
@@ -175,7 +193,11 @@ fn assert_not_accused(rules: Rules, seeds: Range<u64>) {
                 TraceOutcome::CannotJudge(doubt) if doubt.line.is_none() => {}
                 outcome => {
                     let file = save_failing_trace(
-                        &format!("{seed}-pipeline-{}", rules.is_pipelining()),
+                        &format!(
+                            "{seed}-pipeline-{}-joint-{}",
+                            options.rules.is_pipelining(),
+                            options.joint
+                        ),
                         &text,
                     );
                     wrong.push(format!("{file}, way {way}: {outcome:?}"));
@@ -223,7 +245,7 @@ fn the_true_logs_lie_between_the_bounds_that_the_window_shows() {
     let mut entries = 0;
     for seed in seeds(0..20) {
         let mut moments = Vec::new();
-        let lines = watched_trace_of(seed, Rules::ALL, |lines, cluster| {
+        let lines = watched_trace_of(seed, with_rules(Rules::ALL), |lines, cluster| {
             moments.push((lines, cluster.clone()));
         });
         let replay = TraceReplay::of(vec![text(&lines).as_bytes()], &[]);

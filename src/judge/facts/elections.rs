@@ -13,13 +13,15 @@ use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
 
 /// Membership rules. Breaking one can make two majorities disjoint, or make a server count the wrong voters.
-pub(super) const MEMBERS_RULES: [Rule; 6] = [
+pub(super) const MEMBERS_RULES: [Rule; 8] = [
     Rule::OnlyVotersCount,
     Rule::ConfigWhenAppended,
     Rule::ConfigGoesWithItsEntry,
     Rule::SnapshotKeepsMembers,
     Rule::OneChangeAtATime,
     Rule::OwnTermCommitBeforeChange,
+    Rule::BothMajorities,
+    Rule::JointCommitsFirst,
 ];
 
 /// The most duplicate votes that are remembered per campaign.
