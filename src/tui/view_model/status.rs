@@ -66,7 +66,7 @@ impl<'a> View<'a> {
 
     /// Describes a leader that is [alone](ServerStatus::Alone): `minority, 2 of 5`, or `hears 1 of 5`.
     pub(crate) fn minority_phrase(&self, leader: NodeView<'_>) -> String {
-        if self.facts.is_in_minority(leader) && !self.facts.reached(leader).is_joint() {
+        if self.facts.is_in_minority(leader) {
             format!("minority, {}", self.facts.reached(leader))
         } else {
             self.facts.reach_phrase(leader)

@@ -1,6 +1,7 @@
 //! How the window shows changes of members and transfers of leadership.
 
 mod by_hand;
+mod joint;
 
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;

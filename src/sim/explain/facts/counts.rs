@@ -55,9 +55,10 @@ impl<'a> Facts<'a> {
     }
 
     /// Whether a leader without a majority is in a minority. After a one-way fault, a majority may still follow it and
-    /// store its entries.
+    /// store its entries. Under joint consensus, it may have a majority of one set.
     pub(crate) fn is_in_minority(&self, leader: NodeView<'_>) -> bool {
         self.reach.direction(leader.id()) == Direction::Outgoing
+            && !self.reach.tally(leader.id()).is_joint()
     }
 
     /// The voters that are reached by the best-connected server that could lead.

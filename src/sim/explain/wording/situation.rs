@@ -114,7 +114,7 @@ fn describe_situation(
         Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
-            format!("The winner needs {}.", named_majority(voters.of(NodeSet::EMPTY))),
+            format!("The winner needs {}: a majority.", majority_text(voters)),
         ],
         Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
             yields_to_any_message,
@@ -198,8 +198,6 @@ fn describe_minority_leader(
     }
     let state = if is_stale {
         format!("{leader} is a stale leader, with only {reached}.")
-    } else if let Some(sets) = reached.lacking() {
-        format!("{leader} lacks a majority of {sets}: it reaches {reached}.")
     } else {
         format!("{leader} acts as leader of a minority, {reached}.")
     };
@@ -222,7 +220,7 @@ fn describe_led(
     let (id, term) = (leader.id(), leader.hard_state().term);
     let mut sentences = vec![match news {
         LeaderNews::Won(votes) => {
-            format!("{id} won with a majority, {}.", votes.with_noun("votes"))
+            format!("{id} won with a majority, {votes} votes.")
         }
         LeaderNews::Committed { entry, is_known_to_some } => {
             return describe_commit(context, id, entry, is_known_to_some, naming);
@@ -454,17 +452,13 @@ fn describe_one_way_fault(context: &SituationContext<'_>) -> Option<String> {
 
 fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
     let (singular, plural) = vote_nouns(node);
-    let received = if votes.is_joint() {
-        votes.with_noun(plural)
-    } else {
-        count(votes.counted().len() as u64, singular, plural)
-    };
+    let received = count(votes.counted().len() as u64, singular, plural);
     let activity = match phase {
         Phase::Granted(voters) => {
             let more = count(voters.len() as u64, "more is on its way", "more are on their way");
             return vec![
                 format!("{} has {received}, and {more}.", node.id()),
-                format!("It needs {}.", named_majority(votes)),
+                format!("It needs {}: a majority.", majority_text(votes)),
             ];
         }
         Phase::Starting => "is about to ask for votes".to_owned(),
@@ -474,7 +468,7 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     };
     vec![
         format!("{} {activity}.", node.id()),
-        format!("It has {received} and needs {}.", named_majority(votes)),
+        format!("It has {received} and needs {}: a majority.", majority_text(votes)),
     ]
 }
 
@@ -500,15 +494,7 @@ fn voter_noun(context: &SituationContext<'_>, tally: Tally) -> &'static str {
     if context.facts.are_all_servers_voters(tally) { "server" } else { "voter" }
 }
 
-/// `3 of 5: a majority`, or `3 of the new voters`.
-fn named_majority(tally: Tally) -> String {
-    if tally.is_joint() { tally.needs() } else { format!("{}: a majority", majority_text(tally)) }
-}
-
-/// The size of a majority: `3 of 5`, or `2 of the old voters and 3 of the new`.
+/// The size of a majority: `3 of 5`.
 fn majority_text(tally: Tally) -> String {
-    if tally.is_joint() {
-        return tally.needs();
-    }
     format!("{} of {}", tally.needed(), tally.voters().len())
 }

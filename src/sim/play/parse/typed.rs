@@ -59,7 +59,7 @@ fn verb_at(tokens: &[Token<'_>]) -> Option<(String, usize)> {
 fn server_at(tokens: &[Token<'_>], leader: Option<NodeId>) -> Option<(String, usize)> {
     let words: Vec<_> = tokens.iter().take(2).map_while(Token::as_word).collect();
     (1..=words.len()).find_map(|length| {
-        let server = typed_server::parse(&words[..length].join(" "))?;
+        let server = typed_server::parse(words[..length].join(" ").trim_end_matches(','))?;
         Some((typed_server::resolve(server, leader)?.to_string(), length))
     })
 }

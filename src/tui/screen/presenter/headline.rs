@@ -162,9 +162,7 @@ fn headlines(
             ServerStatus::Alone(_) if length == WordingLength::Short => {
                 format!("{} {id} {}", signs.stale, view.minority_phrase(node))
             }
-            ServerStatus::Alone(_)
-                if view.facts.is_in_minority(node) && !view.facts.reached(node).is_joint() =>
-            {
+            ServerStatus::Alone(_) if view.facts.is_in_minority(node) => {
                 let count = view.facts.reached(node);
                 format!("{} {id} leads term {} in a minority, {count}", signs.stale, term(node))
             }

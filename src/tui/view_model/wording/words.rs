@@ -256,10 +256,16 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let Some(node) = record.node.and_then(|node| view.cluster.node(node)) else {
         return Span::styled("waits", waiting_style);
     };
-    if let Some(text) = record.entry.and_then(|entry| stuck_entry_text(view, node, entry)) {
+    // A change of the voters waits for `C_old,new`, and then for `C_new`.
+    let awaited_index =
+        node.waiting().find(|(id, _)| *id == record.id).and_then(|(_, index)| index);
+    let entry = record
+        .entry
+        .map(|entry| LogPosition { index: awaited_index.unwrap_or(entry.index), ..entry });
+    if let Some(text) = entry.and_then(|entry| stuck_entry_text(view, node, entry)) {
         return Span::styled(text, view.theme.lost());
     }
-    let text = if let Some(entry) = record.entry {
+    let text = if let Some(entry) = entry {
         pending_entry_text(view, node, entry)
     } else if node.is_paused() {
         format!("waits: {} is {}", node.id(), view.cluster.paused_word())

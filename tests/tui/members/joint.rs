@@ -1,0 +1,98 @@
+//! A change by joint consensus in the window: the menu, `n`, and the counts of both sets.
+
+use crate::support::window::TestWindow;
+use crate::support::window::overlays::choose_from_menu;
+use crate::support::window::scenarios::after;
+use granary::ids::{Index, NodeId};
+use granary::node::Role;
+
+/// s1 has appended `C_old,new` for s3, s4 and s5, and only the old voters have it.
+const STUCK: &str = "elect s1; settle; members s3 s4 s5 as change; crash s4 s5; settle";
+
+fn leaders_commit(window: &TestWindow) -> Index {
+    window.view().node(NodeId(1)).expect("s1").commit_index()
+}
+
+fn elected_by_hand() -> TestWindow {
+    let mut window = TestWindow::of(3);
+    window.keys("1 t n n n");
+    window
+}
+
+/// Presses `n` until s1 has committed this index, and checks that it stops there and says so.
+fn next_until_committed(window: &mut TestWindow, index: u64) {
+    window.press_until("n", |it| leaders_commit(it) >= Index(index));
+    assert_eq!(leaders_commit(window), Index(index), "{}", window.shown());
+    window.sees(&format!("s1 commits #{index}"));
+}
+
+#[test]
+fn the_menu_and_n_take_three_servers_to_five() {
+    let mut window = elected_by_hand();
+    choose_from_menu(&mut window, "change the members").sees(":members s1 s2 s3 s4 s5");
+    window.keys("Enter").sees("C_old,new").sees("waits: on old 1 of 3, new 1 of 5");
+    next_until_committed(&mut window, 2);
+    window.sees("C_new").sees("waits: on 1 disk, needs 3").misses("not applied yet");
+    next_until_committed(&mut window, 3);
+    window.keys("n").sees("ok after").sees("5 of 5 connected");
+}
+
+#[test]
+fn the_menu_and_n_replace_the_leader() {
+    let mut window = elected_by_hand();
+    choose_from_menu(&mut window, "replace it with a new server");
+    window.sees("members s2 s3 s4");
+    next_until_committed(&mut window, 2);
+    next_until_committed(&mut window, 3);
+    window.sees("steps down");
+    assert_eq!(window.view().node(NodeId(1)).and_then(|it| it.role()), Some(Role::Follower));
+    window.press_until("n", |it| it.view().leader().is_some());
+    assert_eq!(window.view().members().voters.listed(), "s2 s3 s4");
+}
+
+#[test]
+fn a_stuck_change_names_the_set_that_lacks_its_majority() {
+    let mut window = after(3, STUCK).sized(200, 50);
+    window.sees("old 3 of 3, new 1 of 3").sees("NO QUORUM").misses("minority");
+    window.sees("stuck: no majority of the new voters");
+    window.line("why s1").sees("needs 2 of the new voters");
+    window.sees("1 more copy among the new voters");
+}
+
+#[test]
+fn a_candidate_under_joint_consensus_shows_both_counts() {
+    let mut window = after(3, &format!("{STUCK}; crash s1; elect s2; settle")).sized(200, 50);
+    window.sees("s2 has 2 votes (old 2 of 3, new 1 of 3)");
+    window.keys("2 Enter").sees("2 of 3, 2 needed").sees("1 of 3, 2 needed");
+}
+
+#[test]
+fn the_menu_offers_no_other_change_during_joint_consensus() {
+    let mut window = after(3, STUCK).sized(200, 50);
+    window.keys("1 A");
+    for row in ["transfer leadership", "add a new server", "change the members"] {
+        let shown = window.shown();
+        let line = shown.lines().find(|line| line.contains(row)).expect("the menu has the row");
+        assert!(line.contains("not during C_old,new"), "{shown}");
+    }
+}
+
+#[test]
+fn several_servers_after_add_or_remove_suggest_members() {
+    let mut window = elected_by_hand().sized(120, 30);
+    window.line("add s4 s5").sees("`members s1 s2 s3 s4 s5`").keys("Esc");
+    window.line("add 4, 5 and 6").sees("`members s1 s2 s3 s4 s5 s6`").keys("Esc");
+    let mut window = after(5, "elect s1; settle").sized(120, 30);
+    window.line("remove s2 s4 s5").sees("`members s1 s3`");
+}
+
+#[test]
+fn a_refused_change_says_why_and_starts_no_server() {
+    let mut window = TestWindow::of(3).sized(120, 30);
+    window.line("members 1, 2, 3, 4");
+    assert_eq!(window.view().node_count(), 3);
+    window.sees("no leader");
+    let mut window = after(3, STUCK).sized(200, 50);
+    window.line("members s1 s6").sees("C_old,new, and that change must end first");
+    assert_eq!(window.view().node_count(), 5);
+}
