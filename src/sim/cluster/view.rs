@@ -135,7 +135,7 @@ impl<'a> ClusterView<'a> {
     }
 
     /// The membership before an entry. Searches all logs, because a new server's log may lack it.
-    fn members_before(self, entry: Entry<'_>) -> Option<Members> {
+    pub(crate) fn members_before(self, entry: Entry<'_>) -> Option<Members> {
         self.nodes()
             .filter(|node| {
                 entry.index > node.log().base().index

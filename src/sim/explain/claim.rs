@@ -14,6 +14,14 @@ use crate::raft::node::Tally;
 use crate::raft::transport::MessageNumber;
 use strum::{IntoStaticStr, VariantNames};
 
+/// The voters before a change of members, those after it, or their union.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum VoterSet {
+    Old,
+    New,
+    Both,
+}
+
 /// An assertion about the cluster at one moment.
 #[derive(Clone, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
 pub enum Claim {
@@ -23,8 +31,13 @@ pub enum Claim {
     Prospects(Tally),
     /// The disks that hold an entry.
     Copies(LogPosition, Tally),
-    /// The disks that hold a membership change, counted among the voters of the previous configuration.
-    EarlierCopies(LogPosition, Tally),
+    /// The copies of an entry, or else a server's votes, among one set of voters of its configuration at index `change`.
+    InVoterSet {
+        change: Index,
+        set: VoterSet,
+        copies_of: Option<LogPosition>,
+        tally: Tally,
+    },
     /// The copies of an index that a leader knows of.
     Acknowledged(Index, Tally),
     /// The replies to the round of heartbeats with this number.

@@ -20,7 +20,7 @@ const VOTES_WIDTH: u16 = 3;
 /// With more voters, votes are shown as a number instead of a meter.
 const METER_VOTERS_MAX: usize = 5;
 
-pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
+pub(crate) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     let signs = view.theme.signs;
     let (symbol, label) = match view.server_status(node) {
         ServerStatus::Leader => match view.facts.transfer(node) {

@@ -17,6 +17,8 @@ pub(crate) enum Scene {
     Election,
     /// The logs of the leader and one follower, at the full width.
     Repair,
+    /// The old and the new voters of a change. The user cannot choose it, because it needs a change.
+    Members,
 }
 
 /// The two columns of [`Scene::Election`], between the headline and the footer.

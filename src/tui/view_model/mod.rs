@@ -24,6 +24,7 @@ pub mod keymap;
 mod layer;
 pub(crate) mod log_check;
 pub(crate) mod measures;
+pub(crate) mod member_change;
 pub(crate) mod message_list;
 mod milestone;
 mod pane_row;

@@ -2,6 +2,8 @@
 
 mod by_hand;
 mod joint;
+mod members_box;
+mod picture;
 
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;

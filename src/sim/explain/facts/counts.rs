@@ -24,14 +24,6 @@ impl<'a> Facts<'a> {
         self.claimed(tally.of(self.held(entry)), |tally| Claim::Copies(entry.position(), tally))
     }
 
-    /// The disks that hold a membership change, among the voters that the leader had before it.
-    pub(crate) fn copies_among_old_voters(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
-        let old_members = leader.members_at(change.index.prev());
-        let tally =
-            Tally::for_members(leader.id(), old_members, self.view.rules()).of(self.held(change));
-        self.claimed(tally, |tally| Claim::EarlierCopies(change.position(), tally))
-    }
-
     /// The copies of an index that a leader knows of.
     pub fn acknowledged(&self, leader: NodeView<'_>, index: Index) -> Tally {
         let tally = self.tally_where(leader, |node| leader.match_index(node.id()) >= index);

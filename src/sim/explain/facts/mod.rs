@@ -4,10 +4,11 @@
 //! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 //!
 //! - Begin with [`Facts`], in this file. [`counts`], [`reach`], [`links`] and [`server_status`] add to it.
-//! - [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
+//! - [`change`], [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
 //! - [`situation`] sums it all up, and [`conclusions`] has the states at which a lecturer would stop.
 //! - [`log_tree`] and [`future`] need only the logs, so `exam` uses them too.
 
+pub(crate) mod change;
 pub(crate) mod conclusions;
 pub(crate) mod conflict;
 pub(super) mod counts;
@@ -225,7 +226,7 @@ impl<'a> Facts<'a> {
     }
 
     /// The last committed configuration, from the server with the longest prefix of the committed log.
-    pub(super) fn committed_members(&self) -> Option<Members> {
+    pub(crate) fn committed_members(&self) -> Option<Members> {
         let (node, through) = self.committed.logs.first()?;
         Some(self.view.node(*node)?.members_at(*through))
     }

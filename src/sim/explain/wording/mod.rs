@@ -3,8 +3,9 @@
 //! Only [`describe`] words a single event. Callers may choose among its forms and join them, but never correct
 //! them. What can be said from the event alone is next to its declaration, in [`crate::raft::node::event`] and
 //! [`crate::sim::cluster::event::fact`]. Whatever depends on the [`Circumstances`] is here.
-//! [`situation`] and [`conclusions`] word the state of the whole cluster instead.
+//! [`situation`], [`conclusions`] and [`change`] word the state of the whole cluster instead.
 
+pub(crate) mod change;
 mod circumstances;
 pub(crate) mod client_texts;
 pub(crate) mod conclusions;

@@ -1,7 +1,8 @@
 //! Chooses the presenter view's scene from what the user steps through.
 //!
 //! A scene stays until the other one is needed. The election scene begins only while there is no leader, and the repair
-//! scene only while there is one, so late messages of either kind cannot make the picture flicker.
+//! scene only while there is one, so late messages of either kind cannot make the picture flicker. A change of members comes
+//! before both, unless the user follows one server.
 
 use crate::raft::node::Event;
 use crate::raft::transport::MessageKind;
@@ -54,11 +55,16 @@ pub(crate) fn refresh(app: &mut App) {
     let has_scenes = view.shows_presenter(app.frame.layout())
         && !app.ui.display.is_reduced()
         && app.ui.shown_answers().is_none();
+    scene.is_following &= scene.automatic == Scene::Repair && view.current_milestone().is_none();
+    let shows_members = !scene.is_following && view.change_in_picture().is_some();
+    if shows_members {
+        scene.automatic = Scene::Overview;
+    }
     // Only the overview has a place for the stores.
     let wanted = if app.ui.display.shows_stores() {
         Scene::Overview
     } else {
-        scene.chosen.unwrap_or(scene.automatic)
+        scene.chosen.unwrap_or(if shows_members { Scene::Members } else { scene.automatic })
     };
     app.frame.set_scene(has_scenes.then_some(wanted));
     app.ui.presenter.scene = scene;
@@ -70,6 +76,7 @@ pub(crate) fn show_log_of_followed_server(app: &mut App) {
     let server = view.selected();
     if view.current_leader().is_some_and(|leader| leader.log().last() != server.log().last()) {
         app.ui.presenter.scene.show_repair_of(server.id());
+        app.ui.presenter.scene.is_following = true;
     }
 }
 
@@ -81,7 +88,7 @@ pub(crate) fn choose_next(app: &mut App) {
         Some(Scene::Election) => "the ring stays: v shows the logs",
         Some(Scene::Repair) => "the logs stay: v shows the overview",
         Some(Scene::Overview) => "the overview stays: v makes the picture automatic again",
-        None => "the picture is automatic again: v chooses one that stays",
+        Some(Scene::Members) | None => "the picture is automatic again: v chooses one that stays",
     });
 }
 
@@ -130,6 +137,6 @@ fn is_over(scene: Scene, view: &View<'_>) -> bool {
                 });
             !has_conflict && view.server_in_repair().is_none() && !view.has_fresh_deletion()
         }
-        Scene::Overview => true,
+        Scene::Overview | Scene::Members => true,
     }
 }

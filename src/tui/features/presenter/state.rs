@@ -68,6 +68,8 @@ pub(super) struct SceneState {
     pub(super) decided_at: Option<Moment>,
     /// The server whose log stands below the leader's.
     pub(super) follower: Option<NodeId>,
+    /// Whether the user has asked for the repair scene by following a server.
+    pub(super) is_following: bool,
     /// The selected server in the last frame. Selecting another one makes it the `follower`.
     pub(super) last_selected: Option<NodeId>,
 }
@@ -80,7 +82,7 @@ impl SceneState {
             (None, Scene::Election) | (Some(Scene::Election), _) => Some(Scene::Repair),
             (None, _) => Some(Scene::Election),
             (Some(Scene::Repair), _) => Some(Scene::Overview),
-            (Some(Scene::Overview), _) => None,
+            (Some(Scene::Overview | Scene::Members), _) => None,
         };
     }
 

@@ -1,12 +1,13 @@
 //! Presenter view, for a projector and a large terminal font: a headline, one picture and one text.
 //!
-//! The picture is the [`Scene`]: the ring for an election, two logs for a repair, or an overview of both. The overview does
-//! not shift between a play's texts, because space for the longest log is reserved from the start. Zoomed in, the view has
+//! The picture is the [`Scene`]: the ring for an election, two logs for a repair, the voters for a change of members, or
+//! an overview. The overview does not shift between a play's texts, because space for the longest log is reserved from the start. Zoomed in, the view has
 //! only the logs.
 
 mod code_spans;
 mod headline;
 pub(crate) mod legend;
+mod members;
 pub(crate) mod slide;
 mod text;
 
@@ -38,6 +39,9 @@ const TEXT_WIDTH_MIN_WITH_BAND: u16 = 47;
 const WIDTH_FOR_MARGIN: u16 = 80;
 /// The height that the network and the text must have before servers get further rows.
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
+/// The height that the picture of the members leaves for the text, and the least that a page gets if the logs are shown too.
+const MEMBERS_TEXT_HEIGHT: u16 = 8;
+const PAGE_HEIGHT_MIN: u16 = 5;
 /// Width of the keys and their values on five servers.
 const STORE_WIDTH: u16 = 38;
 
@@ -61,7 +65,7 @@ pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
         Some(Scene::Repair) => {
             logs::offers_zoom(view, TableKind::Repair, logs::repair::table_area(table))
         }
-        Some(Scene::Election) | None => false,
+        Some(Scene::Election | Scene::Members) | None => false,
     }
 }
 
@@ -103,6 +107,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) -> Dra
             }
             draw_scene_text(view, layout, split_top(rest, height).1, buffer)
         }
+        Some(Scene::Members) => draw_members(view, layout, rest, buffer),
         Some(Scene::Overview) | None => draw_overview(view, layout, rest, buffer),
     };
     if let Some(list) = view.list_beside_ring(layout) {
@@ -141,6 +146,32 @@ fn draw_scene_text(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Bu
         Pen::on(buffer, area, row, view.theme).line(&line);
     }
     area
+}
+
+/// Draws the scene for a change of members, and returns the text's area. A play's pages refer to the logs, so there the
+/// logs take the place of the picture's status.
+fn draw_members(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffer) -> Rect {
+    let Some(shown) = view.change_in_picture() else {
+        return draw_overview(view, layout, area, buffer);
+    };
+    let has_pages = view.shows().has_own_pages;
+    let (logs_area, below) = split_top(area, 2 + server_count(view));
+    let (client_line, below) = split_top(below, 1);
+    let (_, text) = split_top(below, members::height_min(&shown));
+    let has_logs = has_pages
+        && text.height >= PAGE_HEIGHT_MIN
+        && !is_page_too_long(view, text.inner(Margin::new(1, 0)));
+    if has_logs && !logs::draw_untitled(view, TableKind::Presenter, logs_area, client_line, buffer)
+    {
+        clients::draw(view, &[], client_line, buffer);
+    }
+    let area = if has_logs { below } else { area };
+    let picture = Rect { height: area.height.saturating_sub(MEMBERS_TEXT_HEIGHT), ..area };
+    let height = members::draw(view, &shown, !has_pages && view.shows().majority, picture, buffer);
+    if !footer::has_message(view, area.width) {
+        draw_offers(view, layout.footer, buffer);
+    }
+    draw_scene_text(view, layout, split_top(area, height).1, buffer)
 }
 
 /// Returns the text's area.

@@ -7,10 +7,11 @@ use super::coverage::Ruling::{self, Judged, Waived};
 use super::predictions;
 use super::truth::{Truth, ids, image, named};
 use granary::cluster::NodeView;
-use granary::explain::claim::Claim;
+use granary::explain::claim::{Claim, VoterSet};
 use granary::explain::facts::server_status::{MemberStatus, TimerStatus};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::LogPosition;
+use granary::log::wire::members_of;
 use granary::node::{RuleName, Tally};
 use granary::play::Run;
 use granary::transport::MessageKind;
@@ -49,15 +50,19 @@ impl Judge<'_> {
                 Err(why) => Ok(Waived(why)),
             },
             Claim::Copies(entry, tally) => self.copies(*entry, *tally),
-            Claim::EarlierCopies(entry, tally) => {
-                let s = server(tally);
-                let before = named(s.memory.first(entry.index.0 - 1));
-                let founders: Ids = (1..=run.view().setup().nodes).collect();
-                if before.is_none() && !founders.contains(&s.id) {
-                    return Ok(Waived("it joined later, and may not know the founders"));
+            &Claim::InVoterSet { change, set, copies_of, tally } => {
+                let s = server(&tally);
+                let founders = (1..=run.view().setup().nodes).collect();
+                let Some(members) = voter_set(s, change.0, set, founders) else {
+                    return Ok(Waived("the specification does not have the configuration"));
+                };
+                match copies_of {
+                    Some(entry) => self.holders(entry, tally, &members),
+                    None if s.role == Role::Leader => {
+                        self.among(tally, &members, &truth.won[&s.id].0)
+                    }
+                    None => self.among(tally, &members, &s.votes),
                 }
-                let before = before.unwrap_or((founders, Ids::default()));
-                self.holders(*entry, *tally, &before)
             }
             Claim::Acknowledged(index, tally) => {
                 let s = server(tally);
@@ -410,4 +415,23 @@ fn has(term: Option<u64>, entry: LogPosition) -> bool {
 fn check_equal<T: PartialEq + std::fmt::Debug>(claimed: &T, truth: &T) -> Judgement {
     demand!(claimed == truth, "claimed {claimed:?}, but true is {truth:?}");
     Ok(Judged)
+}
+
+/// One set of voters of the change up to this index of a server's log, with the learners after that change.
+fn voter_set(s: &Server, change: u64, set: VoterSet, founders: Ids) -> Option<(Ids, Ids)> {
+    let log = s.memory.first(change).iter().rev();
+    let mut configs = log.filter_map(|entry| members_of(&entry.payload));
+    let latest = configs.next()?;
+    let voters = match (set, latest.joint) {
+        (VoterSet::Old, Some(joint)) => ids(joint.old),
+        (VoterSet::New, Some(joint)) => ids(joint.new),
+        (VoterSet::New, None) => ids(latest.voters),
+        (VoterSet::Both, Some(joint)) => ids(joint.old.union(joint.new)),
+        // With a rule off, a server still uses C_old,new.
+        (VoterSet::Both, None) => ids(configs.next()?.voters),
+        (VoterSet::Old, None) => configs
+            .next()
+            .map_or(founders, |before| ids(before.joint.map_or(before.voters, |joint| joint.old))),
+    };
+    Some((voters, ids(latest.learners)))
 }

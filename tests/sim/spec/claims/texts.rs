@@ -104,7 +104,7 @@ fn tally_of(claim: &Claim) -> Option<Tally> {
         Claim::Votes(tally)
         | Claim::Prospects(tally)
         | Claim::Copies(_, tally)
-        | Claim::EarlierCopies(_, tally)
+        | Claim::InVoterSet { tally, .. }
         | Claim::Acknowledged(_, tally)
         | Claim::Replies(_, tally)
         | Claim::Reached(tally)
