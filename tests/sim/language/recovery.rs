@@ -18,6 +18,8 @@ fn a_mistake_has_no_follow_on_errors_and_does_not_hide_a_later_one() {
         "set loss 5\nelct s1\nset loss 0",
         "submit x=2 named Move\nexpect Move ok",
         "ad s6\ncrash s6",
+        "ad s6\ncut s6->s1\ncut s1->s6",
+        "members s1 s7\ncrash s7",
         "submit city=New York as Move\nexpect Move ok",
         "repeat 3: sumbit k=$i as w$i\nexpect w2 ok",
         "mark \"calm\"\nback calm",

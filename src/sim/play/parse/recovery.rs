@@ -28,7 +28,7 @@ const DEPENDENTS: [(&[&str], &[&str]); 4] = [
     (&["repeat", "end"], &["end"]),
 ];
 /// The verbs that can add a server to a cluster.
-const SERVER_ADDING_VERBS: [&str; 2] = ["add", "learner"];
+const SERVER_ADDING_VERBS: [&str; 3] = ["add", "learner", "members"];
 
 /// Returns up to ten syntax errors. The first is the one that [`super::parse_play`] reports; the others are sorted by
 /// position.
@@ -175,8 +175,8 @@ impl RemovalEffects {
             let closes_block = piece.text == "}" && self.suspect_verbs.contains("end");
             return closes_block || self.suspect_verbs.contains(verb);
         }
-        // A server's name can also appear in a field, as in `next.s6`.
-        if word.to_lowercase().split('.').any(|part| node_word(part).is_some()) {
+        // A server's name can also appear in a field or a link, as in `next.s6` or `s6->s1`.
+        if word.to_lowercase().split(['.', '-', '>']).any(|part| node_word(part).is_some()) {
             return self.may_lack_servers;
         }
         let is_contradiction = matches!(error.fault, ParseErrorKind::Impossible(_));
