@@ -29,7 +29,7 @@ pub(crate) mod wording;
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
-use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold};
+use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold, StepDown};
 use crate::raft::node::rules::Rule;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
@@ -100,6 +100,9 @@ impl Explanation {
             // For an entry from an earlier term, both the rule and the reason are different.
             Fact::Node(Event::CommitHeld { why: CommitHold::Minority { .. }, .. }) => {
                 self.rule.map(|rule| rule.name) == event.rule()
+            }
+            Fact::Node(Event::SteppedDown { why: StepDown::NoQuorum { joint, .. }, .. }) => {
+                joint.0.is_some()
             }
             Fact::Node(Event::ReadProved { answered, .. }) => answered.is_empty(),
             Fact::Answered { outcome: Outcome::Seen { proof: Some(proof), .. }, .. } => {

@@ -146,6 +146,7 @@ fn only_known_reasons_say_what_a_server_needs() {
         "compacted",
         "prevote-counted",
         "read-proved",
+        "stepped-down",
         "vote-counted",
     ];
     assert_eq!(SHOWN.kinds_with_requirement, BTreeSet::from(known));
