@@ -52,6 +52,7 @@ shipped![
     "asked-twice",
     "too-far-behind",
     "late-snapshot",
+    "one-at-a-time",
     "empty-voter",
     "learner-first",
     "promoted-learner",
@@ -153,6 +154,9 @@ rule_plays![
     "joint-commits-first",
 ];
 
+/// The titles under which saved sessions know plays that have been renamed, and their present names.
+const EARLIER_TITLES: &[(&str, &str)] = &[("Figure 11: no joint consensus", "one-at-a-time")];
+
 /// All built-in plays: lessons, challenges, other plays, and then the plays for rules.
 pub fn all_shipped() -> impl Iterator<Item = &'static ShippedPlay> {
     LESSONS.iter().chain(CHALLENGES).chain(SHIPPED).chain(RULE_PLAYS)
@@ -230,7 +234,11 @@ impl OpenPlay {
     pub(in crate::session) fn from_session(name: String, play: Play) -> Self {
         let has_name =
             |shipped: &&ShippedPlay| Self::titled(shipped.name, shipped.built_in()).name == name;
-        Self { shipped: all_shipped().find(has_name), ..Self::new(name, play) }
+        let shipped = match EARLIER_TITLES.iter().find(|(title, _)| *title == name) {
+            Some((_, present_name)) => shipped_play(present_name),
+            None => all_shipped().find(has_name),
+        };
+        Self { shipped, ..Self::new(name, play) }
     }
 
     /// Wraps a play that the user opened as `name`. Its display name is its title, prefixed by the number for a lesson.

@@ -52,6 +52,11 @@ fn no_length_is_a_useful_guess() {
     assert_no_rank_beats_chance(|question, choice| question.choices[choice].text.chars().count());
 }
 
+/// The lessons that the releases up to 0.1.15 have.
+fn released_lessons() -> &'static [ShippedPlay] {
+    &LESSONS[..22]
+}
+
 /// A released hand-in repeats its lesson up to the task, with the choices in the order of the `course` file.
 fn released_copy(lesson: &ShippedPlay) -> Play {
     read_play(&package_root().join(format!("tests/cli/hand-ins/{}.play", &lesson.name[8..])))
@@ -59,7 +64,7 @@ fn released_copy(lesson: &ShippedPlay) -> Play {
 
 #[test]
 fn a_guess_that_an_earlier_release_saved_means_the_same_choice() {
-    for lesson in LESSONS {
+    for lesson in released_lessons() {
         let released = released_copy(lesson);
         let current = lesson.play().expect("it is a play");
         for (index, (old, new)) in questions(&released).iter().zip(questions(&current)).enumerate()
@@ -87,7 +92,7 @@ fn a_guess_that_an_earlier_release_saved_means_the_same_choice() {
 
 #[test]
 fn right_answers_are_saved_alike_from_a_lesson_and_from_its_copy_in_an_old_session() {
-    for lesson in LESSONS {
+    for lesson in released_lessons() {
         let current = lesson.open().expect("it is a play");
         let old = OpenPlay { play: released_copy(lesson), ..current.clone() };
         let numbers: Vec<_> =
@@ -115,5 +120,5 @@ fn the_lesson_on_replacing_a_server_says_how_the_paper_differs() {
         it.is_at_end_of_play() || reading_text(it).contains("joint consensus")
     });
     assert_reads(&mut window, "The Raft paper uses joint consensus");
-    assert_reads(&mut window, "Granary does not");
+    assert_reads(&mut window, "Lesson 23 shows how");
 }

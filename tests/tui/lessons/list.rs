@@ -2,7 +2,11 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::live::LiveWindow;
-use granary::session::{CHALLENGES, CourseProgress, ShippedPlay};
+use granary::play::Play;
+use granary::session::saved::saving::whole_text;
+use granary::session::{
+    CHALLENGES, CourseProgress, OpenPlay, ShippedPlay, Simulation, shipped_play,
+};
 
 #[test]
 fn the_lesson_list_names_the_current_section_and_those_below() {
@@ -101,6 +105,30 @@ fn restarted(window: &mut TestWindow) -> TestWindow {
     let mut window = TestWindow::of(5);
     window.app.preferences.course.progress = CourseProgress::read(&saved);
     window
+}
+
+#[test]
+fn a_student_who_finished_the_22_earlier_lessons_keeps_them_and_is_offered_the_next() {
+    let earlier = &granary::session::LESSONS[..22];
+    let saved: Vec<_> =
+        earlier.iter().map(|it| format!("{} 30/30 task=2\n", &it.name[8..])).collect();
+    let mut window = TestWindow::of(5);
+    window.app.preferences.course.progress = CourseProgress::read(&saved.concat());
+    window.keys("L").sees("▌ 23 Joint consensus").keys("Enter PgDn").layout();
+    let now = window.app.preferences.course.progress.text();
+    let added = now.strip_prefix(&saved.concat()).expect("the earlier lines are unchanged");
+    assert!(added.starts_with("joint-consensus "), "{added}");
+}
+
+#[test]
+fn a_session_in_the_earlier_figure_11_belongs_to_the_play_that_kept_its_run() {
+    let kept = shipped_play("one-at-a-time").expect("it is built in");
+    let title = "Figure 11: no joint consensus";
+    let play = Play { title: Some(title.to_owned()), ..kept.play().expect("it is a play") };
+    let session = whole_text(&Simulation::open(OpenPlay::new(title, play)));
+    let mut simulation = Simulation::from_session(&session).expect("it is a session");
+    simulation.finish_opening().expect("it opens");
+    assert_eq!(simulation.play().and_then(|(open, _)| open.shipped), Some(kept));
 }
 
 #[test]
