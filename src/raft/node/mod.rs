@@ -115,9 +115,14 @@
 //! # Changing the servers (§6)
 //!
 //! The set of members is a log entry too, and each server uses the latest one that it has, committed or not
-//! (`membership.rs`). One server is added or removed at a time, and the next change waits until this one is committed.
-//! So any majority before a change and any majority after it have a server in common. A new server first copies the log
-//! as a **learner**, which does not count towards a majority, and then it gets its vote.
+//! (`membership.rs`). The next change waits until this one is committed. If it adds or removes only one server, any
+//! majority before it and any majority after it have a server in common. A new server can first copy the log as a
+//! **learner**, which does not count towards a majority, and then get its vote.
+//!
+//! If several servers change at once, an old and a new majority may have no server in common. So such a change takes two
+//! entries (`joint.rs`). The first names the old voters and the new, and under it every decision needs a majority of
+//! each set. This is **joint consensus**. Once that entry is committed, the leader appends the second, which names only
+//! the new voters.
 //!
 //! # The code
 //!

@@ -120,11 +120,19 @@ fn the_names_in_kleppmanns_notes_are_explained() {
 
 #[test]
 fn the_search_says_what_granary_does_not_have() {
-    for term in
-        ["joint", "Paxos", "byzantine", "leases", "log cleaning", "ZooKeeper", "chunks", "§3"]
-    {
+    for term in ["Paxos", "byzantine", "leases", "log cleaning", "ZooKeeper", "chunks", "§3"] {
         searching(term).sees("Granary does not have this");
     }
+}
+
+#[test]
+fn the_search_leads_to_joint_consensus() {
+    for term in ["joint", "C_old,new", "transitional configuration", "§6"] {
+        searching(term).misses("does not have").sees("Enter opens Figure 11");
+    }
+    let mut window = searching("joint consensus");
+    window.sees("lesson 23").keys("Enter");
+    assert_eq!(open_name(&window), Some("figure-11"));
 }
 
 #[test]

@@ -11,7 +11,9 @@ fn the_help_search_finds_actions_and_enter_runs_them() {
     assert!(window.view().node(NodeId(1)).is_some_and(|node| node.snapshot().is_some()));
     window.keys("? add Enter");
     assert_eq!(window.view().node_count(), 4);
+    let mut window = window.sized(80, 30);
     window.keys("? member").sees("remove it").sees("add a new server").sees("lesson 20");
+    window.sees("change the members");
 }
 
 #[test]
