@@ -96,8 +96,7 @@ impl<'a> View<'a> {
     fn incomplete_change(&self, node: NodeView<'a>) -> Option<Change<'a>> {
         let change = self.facts.change_at(node, node.pending_change()?)?;
         // A server that has missed the end of a change is only out of date.
-        let is_outdated = node.log().last_index() < self.facts.committed()
-            && self.facts.committed_members().is_some_and(|it| it.joint.is_none())
+        let is_outdated = self.facts.committed_members().is_some_and(|it| it.joint.is_none())
             && change.entry.is_none_or(|it| self.facts.is_committed(it));
         (!is_outdated && !self.facts.is_complete(change)).then_some(change)
     }

@@ -1,9 +1,12 @@
 //! The presenter view's picture of the old and the new voters.
 
 use super::{elected, press_n_until_rest};
+use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use crate::tui::milestones::{act_at_random, random_window};
 use granary::ids::{Index, NodeId};
+use granary::rng::{Purpose, SeededRng};
 
 const SIZES: [(u16, u16); 2] = [(80, 24), (120, 30)];
 
@@ -159,4 +162,48 @@ fn with_many_servers_or_little_room_the_counts_stay() {
         window.keys("V").line("members s1 s2 s3").sees(&format!("1 of {size}")).sees("1 of 3");
         press_n_until_rest(&mut window);
     }
+}
+
+#[test]
+fn the_marks_agree_with_the_counts_and_verdicts_in_random_runs() {
+    let settings = ["pipeline off", "noop off", "prevote on", "snapshot 3", "delay 1..3", "sync 1"];
+    let actions = [
+        "members s1 s2 s3",
+        "members s2 SERVER OTHER",
+        "members SERVER",
+        "remove SERVER",
+        "crash leader",
+        "crash SERVER",
+        "isolate SERVER",
+        "elect SERVER",
+        "heal; restart all",
+        "heal; restart all; submit k=1; tick 25",
+    ];
+    let (mut copies, mut votes) = (0, 0);
+    for seed in 0..short_or_long(7, 70) {
+        let mut rng = SeededRng::new(seed, Purpose::Faults, 0, 0);
+        let mut window = random_window(seed, &settings, &mut rng);
+        window
+            .line("elect s1; tick 12; submit k=0; tick 12; members s2 s3; tick 3; crash s1")
+            .keys("V");
+        for press in 0..60 {
+            if press % 3 == 2 {
+                act_at_random(&mut window, &actions, &mut rng);
+            }
+            let shown = window.keys("n").shown();
+            let rows = ["old", "new"].map(|name| row(&mut window, name));
+            for Row { servers, marked, count, verdict } in rows.into_iter().flatten() {
+                assert_eq!(count, format!("{} of {}", marked.len(), servers.len()), "{shown}");
+                let needed = servers.len() / 2 + 1;
+                let expected = if marked.len() < needed {
+                    format!("needs {needed}")
+                } else {
+                    "✓ majority".to_owned()
+                };
+                assert!(verdict == expected || verdict == "ignored", "{shown}");
+                *if shown.contains("Copies of") { &mut copies } else { &mut votes } += 1;
+            }
+        }
+    }
+    assert!(copies > 0 && votes > 0, "{copies} rows of copies, {votes} of votes");
 }

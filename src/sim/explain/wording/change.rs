@@ -3,7 +3,7 @@
 use crate::raft::ids::NodeSet;
 use crate::raft::log::Entry;
 use crate::raft::node::event::words::joined;
-use crate::raft::node::{RaftNode, Role};
+use crate::raft::node::{RaftNode, Role, Tally};
 use crate::sim::explain::claim::VoterSet;
 use crate::sim::explain::facts::change::{Change, ChangeStep, Counted, SetTally};
 use crate::sim::explain::facts::{Facts, UncommittedReason};
@@ -22,7 +22,7 @@ pub(crate) fn describe_change<'a>(
         return format!("{} is committed: the change is complete.", subject(step));
     }
     if counted == Counted::Votes {
-        let lacking = facts.votes(server).and_then(|votes| votes.lacking());
+        let lacking = facts.votes(server).and_then(Tally::lacking);
         let lack = lacking.map(|sets| format!(" It has no majority of {sets} yet."));
         return describe_deciders(facts, change, tallies) + &lack.unwrap_or_default();
     }
