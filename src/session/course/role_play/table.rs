@@ -196,7 +196,7 @@ pub static ROWS: &[QuestionRow] = &[
             format!("{}{learner} has your log up to entry {match_index}. Entry {index} is from term {term}, and you now know of {copies}.", step.from())
         },
         choices: &[
-            (|_| "Commit nothing yet".into(), |step| step.does(CommitHeld)),
+            (|_| "Commit nothing yet".into(), |step| !step.does(Commit)),
             (|step| format!("Commit up to entry {}", step.copies().0.index), |step| step.does(Commit)),
             (|step| only_if(step.copies().0.index < step.me.log().last_index(), "Commit my whole log"), |_| false),
         ],

@@ -12,6 +12,7 @@ use granary::cluster::event::RequestId;
 use granary::explain::claim::Claim;
 use granary::explain::why::WhyQuestion;
 use granary::ids::Index;
+use granary::node::Tally;
 use granary::play::Run;
 use granary::session::Simulation;
 use granary::tui::cluster_panes::details::{self, server};
@@ -24,6 +25,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
 use std::sync::Mutex;
+
+/// The kind of every claim that counts both sets of `C_old,new`.
+pub const JOINT_TALLY: &str = "count of two sets";
 
 pub fn check_all_claims(
     simulation: &Simulation,
@@ -139,5 +143,6 @@ fn kinds_of(claim: &Claim) -> impl Iterator<Item = &'static str> {
         Claim::NoQuorum(true) => Some("NO QUORUM"),
         _ => None,
     };
-    reason.into_iter().chain([claim.into()])
+    let joint = texts::tally_of(claim).and_then(Tally::halves).map(|_| JOINT_TALLY);
+    reason.into_iter().chain(joint).chain([claim.into()])
 }

@@ -106,7 +106,10 @@ fn is_right(
     texts::is_sane(text).and(texts::is_sane(&question.reason))?;
     let (log, was) = (&after.memory.log, &before.memory.log);
     if text.contains("Before that") {
-        let votes = format!(" {} of {} ", before.votes.len(), before.voters.len());
+        let votes = match joint_count(before, &before.votes, rules) {
+            Some(count) => count,
+            None => format!(" {} of {} ", before.votes.len(), before.voters.len()),
+        };
         demand!(text.contains(&votes), "it had{votes}votes");
     }
     if let Some((_, rest)) = text.split_once(". Entry ") {
@@ -116,7 +119,15 @@ fn is_right(
             leader.voters = after.voters.iter().chain(after.followers.keys()).copied().collect();
             total = leader.voters.len();
         }
-        let copies = format!(" {} of {total} copies", leader.holders(index).len());
+        // The reply may have made it leave `C_old,new`.
+        if before.joint.is_some() {
+            leader.voters = before.voters.clone();
+            leader.followers =
+                before.followers.clone().into_iter().chain(after.followers.clone()).collect();
+        }
+        let holders = leader.holders(index);
+        let copies = joint_count(before, &holders, rules)
+            .unwrap_or(format!(" {} of {total} copies", holders.len()));
         demand!(after.role != Role::Leader || text.contains(&copies), "it knows of{copies}");
     }
     demand!(question.choices.iter().any(|(_, is_right)| *is_right), "no answer is right");
@@ -160,4 +171,16 @@ fn is_right(
         demand!(is_done == *is_right, "`{words}` is {is_done}");
     }
     Ok(ruling)
+}
+
+/// `old 2 of 3, new 2 of 5`, if the server counts two sets. Only the start of that, if servers without a vote count too.
+fn joint_count(s: &Server, servers: &[u64], rules: Rules) -> Option<String> {
+    let sets = s.joint.as_ref().filter(|_| rules.is_on(RuleName::BothMajorities))?;
+    if !rules.is_on(RuleName::OnlyVotersCount) {
+        return Some("old ".to_owned());
+    }
+    let [old, new] = sets.each_ref().map(|set| {
+        format!("{} of {}", servers.iter().filter(|id| set.contains(id)).count(), set.len())
+    });
+    Some(format!("old {old}, new {new}"))
 }

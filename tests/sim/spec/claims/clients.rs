@@ -1,6 +1,7 @@
 //! The client line, read from drawn frames. What it says of a pending write is tried on a copy of the run: a write that is
 //! stuck must not succeed by itself, and one that waits must be able to get its majority.
 
+use super::super::ids::Ids;
 use super::super::state::{Server, Verdict};
 use super::coverage::{Coverage, Judgement, Ruling};
 use super::now::actions;
@@ -11,6 +12,7 @@ use crate::support::window::frame_text::{blank, text};
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterEvent, EventBuffer, Fact};
+use granary::ids::Index;
 use granary::log::LogPosition;
 use granary::node::RuleName;
 use granary::play::Run;
@@ -22,7 +24,8 @@ pub const STUCK: &str = "stuck write";
 pub const WAITS: &str = "waiting write";
 pub const COMMITTED: &str = "committed write";
 
-const COUNTING_RULES: [RuleName; 4] = [
+const COUNTING_RULES: [RuleName; 5] = [
+    RuleName::BothMajorities,
     RuleName::Majority,
     RuleName::AliveOrNot,
     RuleName::OnlyVotersCount,
@@ -50,7 +53,13 @@ pub fn check(
         let Some((request, status)) = part.split_once("  ") else { continue };
         let mut named = records.iter().filter(|record| name_of(record).as_deref() == Some(request));
         let (Some(record), None) = (named.next(), named.next()) else { continue };
-        let Some(entry) = record.entry else { continue };
+        let Some(mut entry) = record.entry else { continue };
+        // Once `C_old,new` is applied, its client waits for `C_new`.
+        if let (Request::Voters(_), Some(node)) = (&record.what, record.node)
+            && truth.server(node).commit >= entry.index.0
+        {
+            entry.index = Index(truth.server(node).changed_at);
+        }
         let write = Write { simulation, run, truth, record, entry };
         let (kind, judgement) = match status.split([' ', ':', ',']).next() {
             Some("stuck") => (STUCK, write.is_stuck(status)),
@@ -79,6 +88,7 @@ fn name_of(record: &RequestRecord) -> Option<String> {
     let command = match &record.what {
         Request::Set { key, value } => format!("{}={}", lossy(key), lossy(value)),
         Request::Delete { key } => format!("del {}", lossy(key)),
+        Request::Voters(voters) => return Some(format!("members {}", voters.listed())),
         _ => return None,
     };
     Some(format!("{command} at {}", record.node?))
@@ -119,19 +129,24 @@ impl Write<'_> {
         if !COUNTING_RULES.iter().all(|rule| rules.is_on(*rule)) {
             return Ok(Ruling::Waived("a rule that decides which copies count is off"));
         }
-        let voters = &self.leader().voters;
-        let majority = voters.len() / 2 + 1;
-        let count = |is_counted: &dyn Fn(&Server) -> bool| {
-            self.truth.servers_where(|s| voters.contains(&s.id) && is_counted(s)).len()
+        let sets = self.leader().sets();
+        let holders = self.truth.servers_where(|s| {
+            s.disk.synced.term_at(self.entry.index.0) == Some(self.entry.term.0)
+        });
+        let disks = |set: &Ids| holders.iter().filter(|id| set.contains(id)).count();
+        let counts = match sets {
+            [old, new] => vec![disks(old), old.len(), disks(new), new.len()],
+            _ => vec![disks(&sets[0]), sets[0].len() / 2 + 1],
         };
-        let disks =
-            count(&|s| s.disk.synced.term_at(self.entry.index.0) == Some(self.entry.term.0));
-        if let [shown, needed] = numbers(status)[..]
-            && self.truth.follows
-        {
-            demand!([shown, needed] == [disks as u64, majority as u64], "it is on {disks} disks");
+        let shown = numbers(status);
+        if shown.len() == counts.len() && self.truth.follows {
+            demand!(
+                shown.iter().copied().eq(counts.iter().map(|it| *it as u64)),
+                "the counts are {counts:?}"
+            );
         }
-        demand!(count(&|s| self.may_acknowledge(s)) >= majority, "too few can acknowledge it");
+        let may_acknowledge = self.truth.servers_where(|s| self.may_acknowledge(s));
+        demand!(self.leader().is_majority(&may_acknowledge), "too few can acknowledge it");
         let mut events = self.events_of(UNDISTURBED);
         // A backlog shrinks by only a few batches per round trip.
         if self.outcome(&events).is_none() {

@@ -1,6 +1,7 @@
 //! Claims about the present, each recomputed from the specification's state.
 
 use super::super::ids::Ids;
+use super::super::majority;
 use super::super::state::{Role, Server};
 use super::coverage::Judgement;
 use super::coverage::Ruling::{self, Judged, Waived};
@@ -160,7 +161,27 @@ impl Judge<'_> {
 
     /// Checks that a tally counts exactly those of `servers` that are voters for the tally's server.
     fn tally(&self, tally: Tally, servers: &Ids) -> Judgement {
-        self.among(tally, &self.truth.members(self.truth.server(tally.server())), servers)
+        let s = self.truth.server(tally.server());
+        self.has_sets(tally, self.truth.separate_sets(s).as_ref())?;
+        self.among(tally, &self.truth.members(s), servers)
+    }
+
+    /// Checks that a tally has two halves exactly under joint consensus, and that each counts its own set.
+    fn has_sets(&self, tally: Tally, sets: Option<&[Ids; 2]>) -> Judgement {
+        let (Some(halves), Some(sets)) = (tally.halves(), sets) else {
+            return check_equal(&tally.halves().is_some(), &sets.is_some());
+        };
+        if !self.truth.rules.is_on(RuleName::OnlyVotersCount) || !self.truth.has_usual_majorities()
+        {
+            return Ok(Waived("a rule of counting is off"));
+        }
+        let counted = ids(tally.counted());
+        for (half, set) in halves.iter().zip(sets) {
+            let in_set: Ids = counted.iter().copied().filter(|id| set.contains(id)).collect();
+            let claimed = (ids(half.voters()), ids(half.counted()), half.needed());
+            check_equal(&claimed, &(set.clone(), in_set, set.len() / 2 + 1))?;
+        }
+        check_equal(&tally.is_enough(), &majority::is_majority(sets, &counted))
     }
 
     fn among(&self, tally: Tally, members: &(Ids, Ids), servers: &Ids) -> Judgement {
@@ -174,6 +195,10 @@ impl Judge<'_> {
     }
 
     fn is_majority(&self, tally: Tally, voters: usize) -> Judgement {
+        // `has_sets` judges the two majorities of joint consensus.
+        if tally.halves().is_some() {
+            return Ok(Judged);
+        }
         let least = voters / 2 + 1;
         if tally.needed() < least && !self.truth.has_usual_majorities() {
             return Ok(Waived("a rule of counting is off"));
@@ -189,7 +214,8 @@ impl Judge<'_> {
             }
             return self.tally(tally, &s.votes);
         }
-        let (votes, voters) = &self.truth.won[&s.id];
+        let (votes, voters, sets) = &self.truth.won[&s.id];
+        self.has_sets(tally, sets.as_ref())?;
         check_equal(&(&ids(tally.counted()), &ids(tally.voters())), &(votes, voters))?;
         if !self.truth.rules.is_on(RuleName::OnlyVotersCount) {
             return Ok(Waived("a rule of counting is off"));
@@ -216,6 +242,7 @@ impl Judge<'_> {
         if truth.members(s).0.is_empty() {
             return Ok(Waived("it knows no members"));
         }
+        self.has_sets(tally, truth.separate_sets(s).as_ref())?;
         self.holders(entry, tally, &truth.members(s))
     }
 
@@ -255,7 +282,12 @@ impl Judge<'_> {
         if !truth.servers_where(reaches_majority).is_empty() {
             return Ok(Judged);
         }
-        let counting = [RuleName::Majority, RuleName::AliveOrNot, RuleName::OnlyVotersCount];
+        let counting = [
+            RuleName::Majority,
+            RuleName::AliveOrNot,
+            RuleName::OnlyVotersCount,
+            RuleName::BothMajorities,
+        ];
         if truth.rules.off().any(|rule| counting.contains(&rule)) {
             return Ok(Waived("a rule of counting is off"));
         }

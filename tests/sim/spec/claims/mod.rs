@@ -17,6 +17,7 @@ mod clients;
 mod coverage;
 mod deletions;
 mod elections;
+mod joint;
 mod judge;
 mod now;
 mod ordinary_runs;
@@ -100,17 +101,31 @@ fn with_either_setting(seeds: Range<u64>) -> impl Iterator<Item = (u64, bool)> {
     seeds.flat_map(|seed| [(seed, true), (seed, false)])
 }
 
+/// Every third run has one rule off, each in turn.
+fn rules_of(seed: u64, is_pipelining: bool) -> Rules {
+    let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
+    let rules =
+        off.filter(|_| seed % 3 == 2).map_or(Rules::ALL, |it| Rules::ALL.with(it.name, false));
+    rules.with_pipelining(is_pipelining)
+}
+
+/// Prints what is false in a random run, and saves the run as a play.
+fn report(name: &str, setup: &Setup, actions: &[Action], why: &str) {
+    let off: Vec<_> = setup.rules.off().map(|rule| rule.to_string()).collect();
+    let done = actions.iter().map(|action| action_text(action) + "\n").collect::<String>();
+    let play = header_text(None, None, setup) + "reset counters\n" + &done;
+    let path = format!("{}/{name}.play", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&path, play).expect("the play can be written");
+    println!("{name}, off {off:?}: {why}\nthe whole run: {path}\n");
+}
+
 #[test]
 fn random_runs_claim_nothing_false() {
     let seeds = seeds_or(short_or_long(0..6, SEEDS));
     let mut coverage = Coverage::default();
     let mut wrong = Vec::new();
     for (seed, is_pipelining) in with_either_setting(seeds.clone()).chain(RARE_SEEDS) {
-        // Every third run has one rule off, each in turn.
-        let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
-        let rules =
-            off.filter(|_| seed % 3 == 2).map_or(Rules::ALL, |it| Rules::ALL.with(it.name, false));
-        let rules = rules.with_pipelining(is_pipelining);
+        let rules = rules_of(seed, is_pipelining);
         let options = FuzzOptions { ticks: Some(TICKS), rules, ..FuzzOptions::default() };
         let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
         let actions = &outcome.ending.done;
@@ -126,15 +141,7 @@ fn random_runs_claim_nothing_false() {
                 || done == actions.len()
         };
         if let Err(why) = follow(outcome.case.setup.clone(), actions, is_asked, &mut coverage) {
-            let off: Vec<_> = rules.off().map(|rule| rule.to_string()).collect();
-            let done = actions.iter().map(|action| action_text(action) + "\n").collect::<String>();
-            let play = header_text(None, None, &outcome.case.setup) + "reset counters\n" + &done;
-            let path =
-                format!("{}/claims-{seed}-{is_pipelining}.play", env!("CARGO_TARGET_TMPDIR"));
-            std::fs::write(&path, play).expect("the play can be written");
-            println!(
-                "seed {seed}, pipelining {is_pipelining}, off {off:?}: {why}\nthe whole run: {path}\n"
-            );
+            report(&format!("claims-{seed}-{is_pipelining}"), &outcome.case.setup, actions, &why);
             wrong.push(seed);
         }
     }
@@ -168,7 +175,8 @@ fn judge_plays(step: usize, coverage: &mut Coverage) {
         for (path, _) in super::plays::plays_under(folder).into_iter().step_by(step) {
             let play = parse_play(&std::fs::read_to_string(&path).expect("text")).expect("a play");
             let actions = actions_of(&play);
-            let is_asked = |done| done + 3 > actions.len();
+            let during_joint = joint::moments(&play.setup, &actions);
+            let is_asked = |done| done + 3 > actions.len() || during_joint.contains(&done);
             for is_pipelining in [true, false] {
                 let rules = play.setup.rules.with_pipelining(is_pipelining);
                 let verdict =

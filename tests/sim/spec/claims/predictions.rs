@@ -183,7 +183,7 @@ pub fn steps_down(run: &Run, leader: NodeId, after: u64) -> Judgement {
 fn needs_only_its_own_vote(truth: &Truth, node: NodeId) -> bool {
     let server = truth.server(node);
     let votes: Ids = server.votes.iter().copied().chain([node.0]).collect();
-    votes.len() > server.voters.len() / 2
+    server.is_majority(&votes)
 }
 
 pub fn runs_out(run: &Run, truth: &Truth, node: NodeId, after: u64) -> Judgement {
@@ -202,7 +202,7 @@ pub fn runs_out(run: &Run, truth: &Truth, node: NodeId, after: u64) -> Judgement
     }
     let has_won = |event: &Event| matches!(event, Event::Leader { .. });
     if found.is_none() && first_tick_with(run, node, after, &Action::Tick(1), has_won).is_some() {
-        if !truth.has_usual_majorities() {
+        if !truth.has_usual_majorities() || !truth.rules.is_on(RuleName::BothMajorities) {
             return Ok(Waived("a rule of counting is off"));
         }
         demand!(needs_only_its_own_vote(truth, node), "it wins without a majority");

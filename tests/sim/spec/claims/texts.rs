@@ -57,6 +57,7 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
     for (phrase, backs) in PHRASES {
         demand!(!text.contains(phrase) || claims.iter().any(backs), "no claim backs `{phrase}`");
     }
+    names_true_majorities(text, claims)?;
     let text = &text.replace(" of the ", " of ");
     let words: Vec<_> =
         text.split(|letter: char| !letter.is_alphanumeric() && letter != '#').collect();
@@ -70,7 +71,38 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
                 let is_need = text.contains("Committing it takes") && majority(it) == count;
                 is_need || [it.to_string(), so_far(it), so_far(it.of_others())].contains(&count)
             };
-            demand!(claims.iter().filter_map(tally_of).any(is_it), "no claim backs `{count}`");
+            demand!(
+                claims.iter().filter_map(tally_of).flat_map(parts).any(is_it),
+                "no claim backs `{count}`"
+            );
+        }
+    }
+    Ok(())
+}
+
+/// A tally, or its two halves under joint consensus, when no count of all voters together may be shown.
+fn parts(tally: Tally) -> Vec<Tally> {
+    tally.halves().map_or_else(|| vec![tally], Vec::from)
+}
+
+/// `needs 2 of the new voters` must give that set's majority, and name the only set that lacks it.
+fn names_true_majorities(text: &str, claims: &[Claim]) -> Verdict {
+    for (position, name) in [" of the old voters", " of the new voters"].into_iter().enumerate() {
+        for (start, _) in text.match_indices(name) {
+            let mut before = text[..start].rsplit(' ');
+            let (Some(Ok(number)), Some("needs")) =
+                (before.next().map(str::parse::<usize>), before.next())
+            else {
+                continue;
+            };
+            // The end of a line may have cut off the rest.
+            let names_one_set = text[start + name.len()..].starts_with([',', ';', '"', '.']);
+            let backs = |halves: [Tally; 2]| {
+                let lacks_alone = !halves[position].is_enough() && halves[1 - position].is_enough();
+                halves[position].needed() == number && (lacks_alone || !names_one_set)
+            };
+            let mut joint_tallies = claims.iter().filter_map(tally_of).filter_map(Tally::halves);
+            demand!(joint_tallies.any(backs), "no claim backs `needs {number}{name}`");
         }
     }
     Ok(())
@@ -99,7 +131,7 @@ pub fn is_consistent(answer: &Answer) -> Verdict {
     Ok(())
 }
 
-fn tally_of(claim: &Claim) -> Option<Tally> {
+pub fn tally_of(claim: &Claim) -> Option<Tally> {
     match *claim {
         Claim::Votes(tally)
         | Claim::Prospects(tally)
@@ -121,11 +153,14 @@ pub fn cites_rightly(answer: &Answer, claims: &[Claim], rules: Rules) -> Verdict
         let has_won = text.contains("it won with");
         if !rules.is_on(rule.name) {
             demand!(!has_won && !text.contains("at tick "), "{} was on for `{text}`", rule.word);
-        } else if rule.name == RuleName::Majority && !text.contains("at tick ") {
+        } else if matches!(rule.name, RuleName::Majority | RuleName::BothMajorities)
+            && !text.contains("at tick ")
+        {
             let shown =
                 claims.iter().filter_map(tally_of).filter(|it| text.contains(&it.to_string()));
             let is_majority = |it: Tally| {
-                it.needed() == it.voters().len() / 2 + 1 && (it.is_enough() || !has_won)
+                parts(it).iter().all(|part| part.needed() == part.voters().len() / 2 + 1)
+                    && (it.is_enough() || !has_won)
             };
             let verdicts: Vec<_> = shown.map(is_majority).collect();
             demand!(verdicts.is_empty() || verdicts.contains(&true), "no majority in `{text}`");

@@ -8,8 +8,8 @@ use super::super::ids::Ids;
 use super::super::state::{Entry, Follower, Image, Role, Server, Spec};
 use granary::cluster::{ClusterEvent, ClusterView, Fact, NetworkSettings, NodeView};
 use granary::ids::{NodeId, NodeSet};
-use granary::log::LogPosition;
 use granary::log::wire::members_of;
+use granary::log::{LogPosition, Members};
 use granary::node::event::{CommitCause, MembersCause};
 use granary::node::{self, Event, NodeSettings, RuleName, Rules};
 use granary::play::Run;
@@ -23,8 +23,8 @@ pub struct Truth {
     pub network: NetworkSettings,
     /// Whether all invariants have held. After a violation, "committed" is ambiguous.
     pub is_safe: bool,
-    /// The election that each server won last: its votes and its voters.
-    pub won: BTreeMap<u64, (Ids, Ids)>,
+    /// The election that each server won last: its votes, its voters, and their two sets under joint consensus.
+    pub won: BTreeMap<u64, (Ids, Ids, Option<[Ids; 2]>)>,
     /// The servers that a leader has ever removed.
     pub removed: BTreeSet<u64>,
     /// The server at which each request waits.
@@ -41,12 +41,16 @@ pub fn ids(nodes: NodeSet) -> Ids {
     nodes.iter().map(|node| node.0).collect()
 }
 
+fn sets_of(members: Members) -> Option<[Ids; 2]> {
+    members.joint.map(|joint| [joint.old, joint.new].map(ids))
+}
+
 impl Truth {
     pub fn new(view: ClusterView<'_>) -> Self {
         let presets = view.setup().presets.iter();
         let top = presets.map(|it| (it.commit_index, it.log.term_at(it.commit_index))).max();
         let leaders = view.nodes().filter(|it| it.role() == Some(node::Role::Leader));
-        let won = leaders.map(|it| (it.id().0, (ids(it.votes()), ids(it.members().voters))));
+        let won = leaders.map(|it| (it.id().0, (ids(it.votes()), ids(it.members().voters), None)));
         Self {
             spec: Spec::new(view.setup(), view),
             follows: true,
@@ -107,10 +111,11 @@ impl Truth {
                 } else {
                     members.voters
                 };
-                self.won.insert(node.0, (ids(votes), ids(voters)));
+                let sets = sets_of(members).filter(|_| self.rules.is_on(RuleName::BothMajorities));
+                self.won.insert(node.0, (ids(votes), ids(voters), sets));
             }
-            Event::Configured { why, voters, learners, .. } => {
-                let now = ids(voters.union(learners));
+            Event::Configured { why, voters, learners, new_voters } => {
+                let now = ids(voters.union(learners).union(new_voters.0.unwrap_or_default()));
                 let before = self.members.insert(node.0, now.clone()).unwrap_or_default();
                 if why == MembersCause::Appended {
                     self.removed.extend(before.iter().filter(|id| !now.contains(id)));
@@ -172,9 +177,11 @@ impl Truth {
         (s.voters, s.learners) = (ids(seen.members().voters), ids(seen.members().learners));
         (s.everyone, s.changed_at) =
             (s.voters.clone(), seen.pending_change().unwrap_or_default().0);
+        s.joint = sets_of(seen.members());
         (s.votes, s.commit) = (ids(seen.votes()), seen.commit_index().0);
         s.own_match = seen.match_index(seen.id()).0;
-        for peer in seen.members().all().iter().filter(|_| s.role == Role::Leader) {
+        let outgoing = seen.raft().map(node::RaftNode::outgoing).unwrap_or_default();
+        for peer in seen.members().all().union(outgoing).iter().filter(|_| s.role == Role::Leader) {
             let matched = seen.match_index(peer).0;
             s.followers.insert(peer.0, Follower { matched, ..Follower::default() });
         }
@@ -212,6 +219,17 @@ impl Truth {
             s.everyone.clone()
         };
         named(&s.disk.synced.log).unwrap_or((first, Ids::default()))
+    }
+
+    /// The old and the new voters, if a server needs a majority of each; by its disk while it is down.
+    pub fn separate_sets(&self, s: &Server) -> Option<[Ids; 2]> {
+        if !self.rules.is_on(RuleName::BothMajorities) {
+            return None;
+        }
+        if s.up || !self.follows {
+            return s.joint.clone();
+        }
+        sets_of(s.disk.synced.log.iter().rev().find_map(|entry| members_of(&entry.payload))?)
     }
 
     /// The servers whose votes and copies count for a server with these members.
