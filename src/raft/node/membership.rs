@@ -260,7 +260,7 @@ impl RaftNode {
         }
     }
 
-    /// The servers that the log's last membership change removes. Those of `C_new` count from `C_old,new` on.
+    /// The servers that the log's last membership change removes. Outgoing voters count as removed once `C_old,new` is appended.
     pub(crate) fn last_removed(&self) -> NodeSet {
         let Some(change) = self.membership.in_log.last() else {
             return NodeSet::EMPTY;

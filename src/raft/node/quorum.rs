@@ -25,6 +25,11 @@ impl Quorum {
         Self { size: elections::quorum(rules, voters, recent_peers) }
     }
 
+    /// A quorum whose size is already known, such as from an event.
+    pub(super) fn of_size(size: usize) -> Self {
+        Self { size }
+    }
+
     pub(super) fn size(self) -> usize {
         self.size
     }
@@ -37,6 +42,11 @@ impl Quorum {
     /// Whether this many voters are enough.
     pub(super) fn is_met_by(self, count: usize) -> bool {
         count >= self.size
+    }
+
+    /// Whether this many voters are more than enough.
+    pub(super) fn is_exceeded_by(self, count: usize) -> bool {
+        count > self.size
     }
 
     /// How many voters are missing if `count` have agreed.

@@ -133,7 +133,7 @@ impl Tally {
         self.is_enough_with(0)
     }
 
-    /// Whether `extra` more votes would complete each quorum.
+    /// Whether `extra` more votes would complete each quorum. Under joint consensus, they count in both sets.
     #[inline(always)]
     pub(super) fn is_enough_with(self, extra: usize) -> bool {
         let is_met = |set: VoterSet| {

@@ -232,7 +232,7 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
         let servers = if facts.are_all_servers_voters(reach) { "servers" } else { "voters" };
         match reach.lacking() {
             Some(sets) => format!(
-                "No leader is possible without a majority of {sets}: {reach} are up and connected."
+                "No leader is possible: no majority of {sets} is up and connected ({reach})."
             ),
             None => format!("No leader is possible: {reach} {servers} are up and connected."),
         }

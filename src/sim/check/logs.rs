@@ -51,7 +51,9 @@ impl Checker {
             if keeps_a_set {
                 return;
             }
-            format!("changes the members with #{index}, which is no step of joint consensus")
+            format!(
+                "changes the members with #{index}, which neither begins nor ends joint consensus"
+            )
         } else if changed_voters.len() > 1 {
             format!("changes {changed_voters} at once with #{index}")
         } else {

@@ -5,8 +5,7 @@
 
 use super::event::{ArmedCrash, RequestId, Setting};
 use crate::raft::command::{Command, Serial};
-use crate::raft::ids::NodeSet;
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::{Behaviour, MemberChange, RuleName};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use std::sync::Arc;

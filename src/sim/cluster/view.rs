@@ -14,6 +14,7 @@ use super::trace::TraceHash;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::wire::members_of;
 use crate::raft::log::{Config, Entry, HardState, Members, RaftLog};
+use crate::raft::node::event::JointStep;
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, MemberChange, RaftNode, Role, Rules};
 use crate::raft::snapshot::Snapshot;
@@ -126,12 +127,12 @@ impl<'a> ClusterView<'a> {
         MemberChange::between(self.members_before(entry)?, after)
     }
 
-    /// `C_old,new` or `C_new`, if the entry is a step of a change by joint consensus.
-    pub(crate) fn joint_name(self, entry: Entry<'_>) -> Option<&'static str> {
+    /// The step of a change by joint consensus that an entry is, if any.
+    pub(crate) fn joint_step(self, entry: Entry<'_>) -> Option<JointStep> {
         if members_of(entry.payload.as_bytes())?.joint.is_some() {
-            return Some("C_old,new");
+            return Some(JointStep::Begin);
         }
-        self.members_before(entry)?.joint.map(|_| "C_new")
+        self.members_before(entry)?.joint.map(|_| JointStep::End)
     }
 
     /// The membership before an entry. Searches all logs, because a new server's log may lack it.

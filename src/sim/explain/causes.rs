@@ -6,8 +6,7 @@
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
-use crate::raft::node::event::{CampaignCause, CommitCause, StepDown};
-use crate::raft::node::event::{IfJoint, JointStep};
+use crate::raft::node::event::{CampaignCause, CommitCause, IfJoint, JointStep, StepDown};
 use crate::raft::transport::AppendOutcome;
 use crate::sim::cluster::event::{
     Cause, ClusterEvent, Fact, MessageSummary, Outcome, Refusal, UnknownReason,

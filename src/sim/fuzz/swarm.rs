@@ -75,7 +75,7 @@ impl Swarm {
         let bits = rng.bits();
         // Chance of being enabled: ordinary faults 4/8, rare faults 2/8, client requests 6/8.
         let is_enabled = match frequency {
-            // A change could make the damaged disks a majority, so no change is made once a disk is damaged.
+            // Runs with joint consensus damage no disk: a change could make the damaged disks a majority.
             _ if fault == FaultKind::Rot && options.has_joint() => false,
             Frequency::OnRequest => options.has_joint(),
             Frequency::Strength(_) | Frequency::Recurring => roll < 4,

@@ -133,7 +133,7 @@ fields! { node =>
     Timer = "timer", Number(node.election_timer().map_or(0, |timer| timer.left));
     /// The length of its election timeout, in ticks.
     Timeout = "timeout", Number(node.election_timer().map_or(0, |timer| timer.drawn));
-    /// Who has a vote, by its log.
+    /// Who has a vote, by its log; under `C_old,new`, the old voters.
     Voters = "voters", Nodes(node.members().old_voters());
     /// Who copies the log without a vote, by its log.
     Learners = "learners", Nodes(node.members().learners);

@@ -272,7 +272,7 @@ impl Instruction {
         }
     }
 
-    /// The server whose membership it changes, which may be a new one; of several, the last.
+    /// The server whose membership it changes, which may be a new one. If it names several, returns the highest.
     pub fn named_server(&self) -> Option<NodeId> {
         match self {
             Self::Act { action: Action::Submit(_, request), .. } => {

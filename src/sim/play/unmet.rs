@@ -209,6 +209,9 @@ fn describe_field(node: NodeView<'_>, test: &FieldTest) -> String {
         (Field::Votes, FieldValue::Nodes(votes), Some(Value::Nodes(expected))) => {
             describe_votes(id, votes, *expected)
         }
+        (Field::Voters, ..) if node.members().joint.is_some() => {
+            format!("{id} is still in C_old,new, whose old voters are {actual}{suffix}")
+        }
         (Field::Voters | Field::Learners, ..) => {
             format!("in {id}'s configuration, the {} are {actual}{suffix}", test.field)
         }

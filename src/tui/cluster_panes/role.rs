@@ -7,8 +7,7 @@ use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::reach::Direction;
 use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::view_model::sheet::fractions;
-use crate::tui::view_model::sheet::meter;
+use crate::tui::view_model::sheet::{fractions, meter};
 use crate::tui::view_model::{ServerStatus, View};
 use ratatui::style::Style;
 

@@ -32,7 +32,7 @@ fn an_election_under_joint_shows_the_votes_of_each_set() {
     let mut window =
         after(3, "elect s1; settle; members s1 s4 s5; crash s4; crash s5; tick 3; crash s1");
     window.sees(
-        "There is no leader. For s2, C_old,new is already in force: a winner needs both sets.",
+        "There is no leader. For s2, C_old,new is already in force: a winner needs a majority of each set.",
     );
     window.keys("2 t").sees("votes for s2 in term 2").sees("old 1 of 3").sees("new 0 of 3");
     window.line("tick 2").sees("old 2 of 3, needs 2").sees("no majority of the new voters yet");

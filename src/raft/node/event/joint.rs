@@ -1,6 +1,8 @@
 //! The parts of events that exist only under joint consensus (§6).
 
+use super::words::count;
 use crate::raft::ids::NodeSet;
+use crate::raft::node::quorum::Quorum;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use std::fmt;
@@ -42,6 +44,13 @@ pub enum JointStep {
     EarlyEnd,
 }
 
+impl JointStep {
+    /// The paper's name for the entry.
+    pub(crate) fn entry_name(self) -> &'static str {
+        if self == Self::Begin { "C_old,new" } else { "C_new" }
+    }
+}
+
 /// A count within one set of voters. Single bytes keep events small.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SetCount {
@@ -54,7 +63,7 @@ pub struct SetCount {
 
 impl SetCount {
     fn is_short(self) -> bool {
-        self.counted < self.needed
+        !Quorum::of_size(self.needed.into()).is_met_by(self.counted.into())
     }
 }
 
@@ -78,11 +87,10 @@ impl IfJoint<JointCount> {
     /// Like [`Self::with_noun`], and names the servers: `2 of 3 votes (s1 s2)`, or
     /// `2 votes (s1 s2: old 2 of 3, new 2 of 5)`.
     pub(crate) fn with_names(self, counted: NodeSet, voters: usize, plural: &str) -> String {
-        let names = counted.listed();
         match self.0 {
             _ if counted.is_empty() => self.with_noun(0, voters, plural),
-            None => format!("{} of {voters} {plural} ({names})", counted.len()),
-            Some(counts) => format!("{} ({names}: {counts})", count_of(counted.len(), plural)),
+            None => format!("{} of {voters} {plural} ({})", counted.len(), counted.listed()),
+            Some(counts) => counts.with_names(counted, plural),
         }
     }
 
@@ -100,11 +108,16 @@ impl IfJoint<JointCount> {
 }
 
 impl JointCount {
+    /// `2 votes (s1 s2: old 2 of 3, new 2 of 5)`.
+    pub(super) fn with_names(self, counted: NodeSet, plural: &str) -> String {
+        format!("{} ({}: {self})", count_of(counted.len(), plural), counted.listed())
+    }
+
     /// Names the sets that lack their majority; `None` if neither does.
     #[cfg(feature = "sim")]
     pub(crate) fn lacking(self) -> Option<&'static str> {
         match (self.old.is_short(), self.new.is_short()) {
-            (true, true) => Some("the old and the new voters"),
+            (true, true) => Some("either set"),
             (true, false) => Some("the old voters"),
             (false, true) => Some("the new voters"),
             (false, false) => None,
@@ -133,9 +146,6 @@ impl Serialize for JointCount {
 
 /// `1 vote`, or `2 votes`.
 fn count_of(number: usize, plural: &str) -> String {
-    match plural.strip_suffix('s') {
-        Some("copie") if number == 1 => "1 copy".to_owned(),
-        Some(singular) if number == 1 => format!("1 {singular}"),
-        _ => format!("{number} {plural}"),
-    }
+    let singular = if plural == "copies" { "copy" } else { plural.trim_end_matches('s') };
+    count(number as u64, singular, plural)
 }

@@ -573,6 +573,8 @@ impl Event {
             Self::Compacted { .. } | Self::Configured { why: MembersCause::Installed, .. } => {
                 R::SnapshotKeepsMembers
             }
+            Self::Configured { new_voters: IfJoint(Some(_)), .. }
+            | Self::Appended { joint: IfJoint(Some(JointStep::Begin)), .. } => R::BothMajorities,
             Self::Configured { .. } => R::ConfigWhenAppended,
             Self::StrangerIgnored { .. } => R::AnyoneMayAsk,
             Self::SteppedDown { .. } => R::CandidateYields,

@@ -253,7 +253,10 @@ impl CommitCause {
 
 /// `2 copies (s1 s2)`, or `2 copies (s1 s2: old 2 of 3, new 2 of 5)`.
 fn counted_copies(holders: NodeSet, joint: IfJoint<JointCount>) -> String {
-    if joint.is_absent() { copies(holders) } else { joint.with_names(holders, 0, "copies") }
+    match joint.0 {
+        Some(counts) if !holders.is_empty() => counts.with_names(holders, "copies"),
+        _ => copies(holders),
+    }
 }
 
 /// Why a leader cannot commit an entry yet.

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
+use crate::raft::node::quorum::Quorum;
 
 impl Event {
     /// Says what the node did, and why. Claims about other servers go no further than what this node knows.
@@ -69,7 +70,9 @@ impl Event {
                 brief: format!("refuse{s} {to}"),
                 because: why.clause(to, term, wording),
             },
-            Self::VoteCounted { from, term, votes, needed, .. } if votes.len() > needed => {
+            Self::VoteCounted { from, term, votes, needed, .. }
+                if Quorum::of_size(needed).is_exceeded_by(votes.len()) =>
+            {
                 sentence(
                     format!("get{s} a late vote"),
                     format!(
@@ -135,11 +138,12 @@ impl Event {
                 }
             }
             Self::Appended { first, last, term, joint: IfJoint(Some(step)), .. } => {
-                let (name, because) = match step {
-                    JointStep::Begin => ("C_old,new", "a client asked for other voters"),
-                    JointStep::End => ("C_new", "C_old,new is committed"),
-                    JointStep::EarlyEnd => ("C_new", "its log has C_old,new"),
+                let because = match step {
+                    JointStep::Begin => "a client asked to change the voters",
+                    JointStep::End => "C_old,new is committed",
+                    JointStep::EarlyEnd => "its log has C_old,new",
                 };
+                let name = step.entry_name();
                 sentence(format!("append{s} {}, {name}", wording.entries(first, last)), because)
                     .and(&format!("of term {term}"))
             }

@@ -2,6 +2,7 @@
 
 use crate::raft::ids::NodeSet;
 use crate::raft::log::Entry;
+use crate::raft::node::event::JointStep;
 use crate::raft::node::event::words::joined;
 use crate::raft::node::{RaftNode, Role, Tally};
 use crate::sim::explain::claim::VoterSet;
@@ -66,8 +67,8 @@ impl ChangeStep {
     pub(crate) fn name(self) -> Option<&'static str> {
         match self {
             Self::Single => None,
-            Self::Joint => Some("C_old,new"),
-            Self::New => Some("C_new"),
+            Self::Joint => Some(JointStep::Begin.entry_name()),
+            Self::New => Some(JointStep::End.entry_name()),
         }
     }
 }
@@ -84,7 +85,7 @@ fn in_force(facts: &Facts<'_>, change: Change<'_>) -> &'static str {
 fn describe_deciders(facts: &Facts<'_>, change: Change<'_>, tallies: &[SetTally]) -> String {
     let sets: Vec<_> = tallies.iter().filter(|it| it.decides).map(|it| it.set).collect();
     let deciders = match sets[..] {
-        [_, _] => ": a winner needs both sets",
+        [_, _] => ": a winner needs a majority of each set",
         [VoterSet::Both] => ", but both-majorities is off: the sets count as one",
         [VoterSet::New] if tallies.len() > 1 => ": only the new voters count",
         [VoterSet::Old] => ": only the old voters count",

@@ -3,10 +3,9 @@
 use super::Circumstances;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId};
-use crate::raft::log::Joint;
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
-use crate::raft::log::{Entry, Members, Payload, RaftLog};
+use crate::raft::log::{Entry, Joint, Members, Payload, RaftLog};
 use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, join_with, short};
 use crate::raft::transport::MessageKind;

@@ -7,6 +7,7 @@ pub mod server;
 
 use crate::raft::ids::Index;
 use crate::raft::log::{Entries, LogPosition, Payload};
+use crate::raft::node::event::JointStep;
 use crate::raft::node::event::words::nodes;
 use crate::raft::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::session::feed::LostMessage;
@@ -48,10 +49,11 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
     let term = entry.term;
     let copies = view.facts.copies(entry, None);
     let mut sheet = Sheet::titled(format!("entry #{index} of {}", node.id()));
-    let remark = match entry.payload {
-        Payload::Noop => "no command: each new leader appends one",
-        Payload::Command(_) if view.cluster.joint_name(entry) == Some("C_new") => "C_new",
-        Payload::Command(_) => "",
+    let remark = match view.cluster.joint_step(entry) {
+        _ if entry.payload == Payload::Noop => "no command: each new leader appends one",
+        // The command of `C_old,new` has that name already.
+        Some(step @ JointStep::End) => step.entry_name(),
+        _ => "",
     };
     sheet
         .group("the entry")

@@ -441,7 +441,11 @@ fn add_faults(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let reachable = view.facts.reach.around(node.id());
         let servers = view.cluster.nodes().map(NodeView::id).collect();
         let direction = view.facts.reach.direction_among(node.id(), servers);
-        let remark = if direction == Direction::Outgoing { "a minority" } else { "no majority" };
+        let remark = match view.facts.reached(node).lacking() {
+            Some(sets) => format!("no majority of {sets}"),
+            None if direction == Direction::Outgoing => "a minority".to_owned(),
+            None => "no majority".to_owned(),
+        };
         sheet.fact_with("cut off", direction.phrase(reachable.listed()), remark);
     }
     for rule in rules_off {

@@ -3,6 +3,7 @@
 use crate::raft::command::{Command, Serial};
 use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload};
+use crate::raft::node::event::JointStep;
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
@@ -60,7 +61,7 @@ fn word(view: &View<'_>, entry: Entry<'_>) -> String {
         return if is_placeholder { "" } else { "?" }.to_owned();
     }
     let Some(MemberChange { what: kind, node }) = view.cluster.change_by(entry) else {
-        return view.cluster.joint_name(entry).unwrap_or("members").to_owned();
+        return view.cluster.joint_step(entry).map_or("members", JointStep::entry_name).to_owned();
     };
     match kind {
         ChangeKind::Add | ChangeKind::Promote => format!("+{node}"),

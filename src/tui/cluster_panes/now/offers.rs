@@ -355,6 +355,11 @@ pub(crate) fn minority_split(view: &View<'_>) -> Option<String> {
     }
     let end = (voters.iter().position(|it| *it == leader)? + 1).max(size);
     let minority: NodeSet = voters[end - size..end].iter().copied().collect();
+    // Under joint consensus, fewer than half of all voters can be a majority of each set.
+    let tally = view.facts.reach.authority();
+    if tally.is_joint() && tally.of(minority).is_enough() {
+        return None;
+    }
     let majority = NodeSet::first(view.cluster.node_count() as u64).difference(minority);
     let digits = |group: NodeSet| group.iter().map(|id| id.0.to_string()).collect::<String>();
     Some(format!("{}|{}", digits(minority), digits(majority)))

@@ -54,7 +54,7 @@ pub(super) fn draw_headline(
         && let Some(tally) = view.facts.votes(candidate)
     {
         let _ = match tally.halves() {
-            Some([old, new]) => write!(status, "{} old + {} new win ", old.needed(), new.needed()),
+            Some([old, new]) => write!(status, "needs {} old, {} new ", old.needed(), new.needed()),
             None => write!(status, "{} votes win ", tally.needed()),
         };
     }
@@ -168,7 +168,11 @@ fn headlines(
             }
             ServerStatus::Alone(_) => {
                 let leads = format!("{} {id} leads term {}", signs.stale, term(node));
-                let count = format!("only {}", view.facts.reached(node));
+                let reached = view.facts.reached(node);
+                let count = match reached.lacking() {
+                    Some(sets) => format!("no majority of {sets}"),
+                    None => format!("only {reached}"),
+                };
                 format!("{leads}, but it {}", view.facts.reach.direction(id).phrase(count))
             }
             ServerStatus::Paused if view.cluster.leader() == Some(id) => {

@@ -75,7 +75,7 @@ pub(super) fn draw(
     if shown.tallies.len() == 1 {
         let learners = shown.change.learners;
         let names = if learners.is_empty() { "none".to_owned() } else { learners.listed() };
-        let text = format!("learners, who are not counted: {names}");
+        let text = format!("learners (not counted):  {names}");
         Pen::on(buffer, areas[1], 0, theme).text(&text, theme.loud());
     }
     let height = title_height + row_count(shown) * (card_height + 1);

@@ -178,7 +178,11 @@ impl Sheet {
     /// Adds a line such as `on  s1 s2  ▮▮▯·· 2 of 5, 3 needed`, or one for each set of a joint configuration.
     pub(crate) fn tally(&mut self, theme: &Theme, name: &str, tally: Tally) -> &mut Self {
         if let Some([old, new]) = tally.halves() {
-            return self.tally(theme, "old voters", old).tally(theme, "new voters", new);
+            return self.tally(theme, &format!("{name}, old"), old).tally(
+                theme,
+                &format!("{name}, new"),
+                new,
+            );
         }
         let counts = format!("{} {tally}, {} needed", meter(theme, tally), tally.needed());
         let line = fact_line(theme, name, &tally.counted().listed(), &counts);
