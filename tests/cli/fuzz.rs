@@ -94,6 +94,32 @@ fn a_finding_without_pipelining_names_the_setting_everywhere() {
 }
 
 #[test]
+fn only_a_search_with_joint_consensus_counts_its_marks() {
+    let output = |words: &[&str]| run(&[&["fuzz", "--seeds", "0..20"], words].concat()).out;
+    assert!(!output(&[]).contains("joint-"));
+    let with_joint = output(&["--joint"]);
+    let seen = with_joint.lines().find(|line| line.starts_with("seen: ")).unwrap_or_default();
+    assert!(
+        seen.contains("joint-elected") && !with_joint.contains("damage-refused"),
+        "{with_joint}"
+    );
+}
+
+#[test]
+fn a_finding_with_joint_consensus_is_found_again_by_its_command() {
+    for options in [&["--joint", "--break", "majority"][..], &["--break", "joint-commits-first"]] {
+        let folder = Folder::with(&[]);
+        let ran = search(&folder, &[&["fuzz", "--json", "--first"], options].concat());
+        let found = records(&ran.out, "finding");
+        let field = |name: &str| found[0][name].as_str().expect("a text");
+        assert!(field("options").contains("joint every"), "{}", ran.out);
+        assert_eq!(run(&["run", field("play")]).code, 0);
+        let again = shell(&folder, field("again"));
+        assert!(again.out.contains(field("options")), "{}", again.out);
+    }
+}
+
+#[test]
 fn findings_do_not_depend_on_how_seeds_are_split_among_jobs() {
     let findings = |words: &[&str]| -> Vec<String> {
         let folder = Folder::with(&[]);

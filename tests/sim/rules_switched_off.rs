@@ -33,6 +33,17 @@ fn no_set_of_broken_rules_makes_a_cluster_panic() {
 }
 
 #[test]
+fn no_set_of_broken_rules_makes_a_cluster_panic_under_joint_consensus() {
+    let options = FuzzOptions { joint: true, ..FuzzOptions::default() };
+    let joint_rules = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
+    for (seed, rule) in (0..short_or_long(60, SEEDS)).zip(joint_rules.into_iter().cycle()) {
+        let case = case(seed, options);
+        run(&case, some_rules(seed));
+        run(&case, some_rules(seed).with(rule, false).with_pipelining(seed % 4 < 2));
+    }
+}
+
+#[test]
 #[ignore = "takes minutes"]
 fn no_broken_rule_makes_a_cluster_panic_in_thousands_of_runs() {
     for (case, seed) in cases(MANY_SEEDS).iter().zip(0..) {
@@ -115,11 +126,11 @@ fn some_rules(seed: u64) -> Rules {
 
 /// The fault phases of random runs.
 fn cases(seeds: u64) -> Vec<Case> {
-    (0..seeds).map(case).collect()
+    (0..seeds).map(|seed| case(seed, FuzzOptions::default())).collect()
 }
 
-fn case(seed: u64) -> Case {
-    let options = FuzzOptions { ticks: Some(TICKS), ..FuzzOptions::default() };
+fn case(seed: u64, options: FuzzOptions) -> Case {
+    let options = FuzzOptions { ticks: Some(TICKS), ..options };
     Case { convergence: None, ..run_seed(seed, &options, &StopCondition::Any).case }
 }
 

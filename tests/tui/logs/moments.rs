@@ -285,6 +285,16 @@ fn after_a_change_of_members_only_what_the_run_knows_is_said() {
 }
 
 #[test]
+fn under_joint_consensus_only_what_the_run_knows_is_said() {
+    // s1 to s3 are a majority of all five servers, but not of the new voters.
+    let line = "elect s1; settle; members s3 s4 s5; crash s4 s5; submit a=b; tick 3";
+    let mut window = after(3, line).sized(160, 60);
+    window.keys("I").sees("This state can occur").sees("the members have changed");
+    window.misses("impossible").misses("Not safe").misses("can win").keys("Esc");
+    window.keys("X").misses("can be lost").misses("Who can win");
+}
+
+#[test]
 fn an_alarm_after_an_impossible_start_names_that_start() {
     for (logs, keys) in [
         (

@@ -84,6 +84,16 @@ fn without_pipelining_the_reduction_visits_the_same_states_in_fewer_moves() {
     assert_same_states_in_fewer_moves(Setup::paper().rules);
 }
 
+#[test]
+fn the_reduction_misses_no_state_under_joint_consensus() {
+    for change in
+        ["members s1 s2", "members s2 s4", "members s2 s3; deliver s1->s2; deliver s2->s1"]
+    {
+        let run = run_to_end(&format!("cluster 3; elect s1; flush; {change}"));
+        moves_made(run.cluster(), &all_moves(), change);
+    }
+}
+
 fn assert_same_states_in_fewer_moves(rules: Rules) {
     let (mut every, mut one) = (0, 0);
     for seed in 0..60 {
