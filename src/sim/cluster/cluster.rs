@@ -125,7 +125,7 @@ impl Cluster {
     }
 
     /// Starts a new, empty server, connected to all servers that are not isolated.
-    fn start_server(&mut self, node: NodeId, buffer: &mut EventBuffer) {
+    pub(super) fn start_server(&mut self, node: NodeId, buffer: &mut EventBuffer) {
         let member = new_member(node, &self.setup, self.rules, Config::default());
         self.members.insert(node, SharedMember::new(member));
         self.network.join(node);
@@ -159,11 +159,8 @@ impl Cluster {
             RequestTarget::Leader => self.leader(),
         };
         let is_change = matches!(request, Request::Members(_) | Request::Voters(_));
-        if is_change && !self.will_refuse_voters(receiver, request) {
-            self.has_changed_members = true;
-            for node in request.named_members().difference(self.members.nodes()).iter() {
-                self.start_server(node, buffer);
-            }
+        if is_change {
+            self.start_newcomers(receiver, request, buffer);
         }
         let first_id = RequestId(self.last_request.0 + 1);
         self.last_request.0 += request.count();
@@ -178,16 +175,6 @@ impl Cluster {
                 member.receive_request(first_id, request, env, effects);
             });
         }
-    }
-
-    /// Whether this is a change of the voters that will be refused at once, and so must start no server. A paused server
-    /// decides only when it resumes.
-    fn will_refuse_voters(&self, receiver: Option<NodeId>, request: &Request) -> bool {
-        let Request::Voters(voters) = request else { return false };
-        let Some(member) = receiver.and_then(|node| self.members.get(node)) else { return true };
-        let Some(raft) = member.raft() else { return true };
-        self.used_name_in(request, raft.id()).is_some()
-            || (member.is_awake() && raft.check_change_of_voters(*voters).is_err())
     }
 
     /// Refuses each request of a batch, because there is no leader to send it to.

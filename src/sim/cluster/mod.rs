@@ -18,6 +18,7 @@ mod life;
 mod member;
 #[doc(hidden)]
 pub mod network;
+mod newcomers;
 mod perform;
 #[doc(hidden)]
 pub mod plan;

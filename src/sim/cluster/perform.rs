@@ -133,6 +133,9 @@ impl Cluster {
         if *action == NodeAction::Restart {
             return Ok(self.restart(node, buffer));
         }
+        if *action == NodeAction::Resume {
+            self.start_queued_newcomers(node, buffer);
+        }
         self.work += 1;
         let result = self.with_member(node, Cause::Hand, buffer, |member, env, effects| {
             member.perform(action, env, effects)

@@ -94,12 +94,18 @@ pub fn has_right_effects(spec: &Spec, step: &[ClusterEvent]) -> Verdict {
     if is_asked && has(|fact| matches!(fact, Fact::Answered { outcome: Outcome::Refused(_), .. })) {
         demand!(step.len() == 2, "a request for new voters is refused, and has other effects");
     }
-    for event in step {
-        if let Fact::Node(Event::Configured { new_voters, .. }) = &event.fact {
-            let named: Ids = new_voters.0.map(ids).unwrap_or_default();
-            let missing = named.iter().find(|id| !spec.servers.contains_key(id));
-            demand!(missing.is_none(), "the new voter {missing:?} was not started");
-        }
+    let new_voters = step.iter().filter_map(|event| match event.fact {
+        Fact::Node(Event::Configured { new_voters, .. }) => new_voters.0,
+        _ => None,
+    });
+    let named = new_voters.fold(NodeSet::EMPTY, NodeSet::union);
+    let missing = named.iter().find(|node| !spec.servers.contains_key(&node.0));
+    demand!(missing.is_none(), "the new voter {missing:?} was not started");
+    // A change of one server starts it in any case.
+    if !has(|fact| matches!(fact, Fact::Asked { what: Request::Members(_), .. })) {
+        let started = step.iter().filter(|event| event.fact == Fact::ServerStarted);
+        let needless = started.filter_map(|event| event.node).find(|node| !named.contains(*node));
+        demand!(needless.is_none(), "{needless:?} was started, but no accepted change names it");
     }
     Ok(())
 }
