@@ -2,7 +2,7 @@
 
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::wire::{self, members_of};
-use crate::raft::log::{Config, Entry};
+use crate::raft::log::{Config, Entry, Members};
 use crate::raft::transport::Message;
 use crate::sim::cluster::{ClusterView, NodeView};
 
@@ -47,13 +47,18 @@ pub(super) fn is_quorum_of_every_config(view: ClusterView<'_>, servers: NodeSet)
     let in_flight = appends.flat_map(|append| append.entries.iter());
     let later_entries = in_logs.chain(in_flight).filter(|entry| entry.index > commit);
     let later = later_entries.filter_map(|entry: Entry<'_>| members_of(entry.payload.as_bytes()));
-    let has_majority =
-        |voters: NodeSet| servers.intersection(voters).len() >= Config { voters }.majority();
     // A newcomer knows no configuration until its log has the first change.
     let known = Some(most_advanced.members_at(commit)).filter(|members| !members.voters.is_empty());
     let initial = Config { voters: NodeSet::first(view.setup().nodes) };
-    later.chain([known.unwrap_or(initial.into())]).all(|members| match members.joint {
+    later.chain([known.unwrap_or(initial.into())]).all(|members| is_quorum_of(members, servers))
+}
+
+/// Whether `servers` include a majority of the voters, or of both sets if there are two.
+pub(super) fn is_quorum_of(members: Members, servers: NodeSet) -> bool {
+    let has_majority =
+        |voters: NodeSet| servers.intersection(voters).len() >= Config { voters }.majority();
+    match members.joint {
         Some(joint) => has_majority(joint.old) && has_majority(joint.new),
         None => has_majority(members.voters),
-    })
+    }
 }

@@ -25,13 +25,13 @@
 //! The time limit restarts with each sign of progress: a leader is elected, an index commits, or a follower's
 //! `matchIndex` rises or its `nextIndex` falls. There is also an overall limit, for a core that elects leaders for ever.
 
-use super::configurations::{is_quorum_of_every_config, settled_config};
+use super::configurations::{is_quorum_of, is_quorum_of_every_config, settled_config};
 use super::goals::LivenessGoal;
 use super::schedule::on_node;
 use super::trial::Trial;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::LogPosition;
-use crate::raft::node::{Event, Role};
+use crate::raft::node::{Event, RaftNode, Role};
 use crate::raft::rng::SeededRng;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
@@ -329,7 +329,8 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
     /// Takes the servers out of the core that its leader neither counts nor still sends to. One that has not heard of its
     /// removal, or that has a change which the leader lacks, would start elections for ever.
     fn dismiss_non_voters(&mut self) {
-        let Some(raft) = self.core_leader().and_then(|leader| self.leader_view(leader).raft())
+        let Some(raft) =
+            self.core_nodes().filter_map(NodeView::raft).find(|raft| self.is_unchallenged(raft))
         else {
             return;
         };
@@ -342,6 +343,17 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
                 self.act(action);
             }
         }
+    }
+
+    /// Whether a server leads, and a majority of its voters in the core has no higher term, so that no later leader exists.
+    /// Under check-quorum, a removed server's term can rise for ever without deposing it.
+    fn is_unchallenged(&self, raft: &RaftNode) -> bool {
+        let is_not_ahead = |node: &NodeView<'_>| node.hard_state().term <= raft.hard_state().term;
+        raft.role() == Role::Leader
+            && is_quorum_of(
+                raft.members(),
+                self.core_nodes().filter(is_not_ahead).map(NodeView::id).collect(),
+            )
     }
 
     /// Decides what to do next. Restarts `agreed_ticks` whenever the core does not agree.

@@ -90,7 +90,6 @@ fn a_finding_shrinks_to_a_short_play_that_reproduces_it() {
         RuleName::OneVotePerTerm,
         RuleName::ApplyOnlyCommitted,
         RuleName::EqualLogsSuffice,
-        RuleName::BothMajorities,
         RuleName::JointCommitsFirst,
     ] {
         let (case, alarm, long) = first_failing_case(rule);

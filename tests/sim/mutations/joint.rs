@@ -21,14 +21,17 @@ fn options(rules: Rules) -> FuzzOptions {
 #[test]
 fn random_runs_raise_no_alarm_and_come_to_rest() {
     let seeds = env::var("GRANARY_SEEDS").map(|seeds| seeds.parse().expect("a number of seeds"));
-    let mut summary = Summary::default();
+    let (mut summary, mut failures) = (Summary::default(), Vec::new());
     for seed in 0..seeds.unwrap_or(short_or_long(300, 2000)) {
         let options = options(Rules::ALL.with_pipelining(seed % 2 == 0));
         let outcome = search_seed(seed, &options, &StopCondition::Any);
-        assert_eq!(outcome.ending.alarms, [], "{}", describe(&outcome));
-        assert!(outcome.ending.has_come_to_rest, "liveness is not checked: {}", outcome.swarm);
+        if !outcome.ending.alarms.is_empty() || !outcome.ending.has_come_to_rest {
+            println!("{:?} {}", outcome.ending.alarms, describe(&outcome));
+            failures.push(seed);
+        }
         summary.add(&outcome);
     }
+    assert!(failures.is_empty(), "these seeds raise an alarm or do not come to rest: {failures:?}");
     println!("{} runs with {} events came to rest", summary.seeds, summary.events);
     for mark in
         [CoverageMark::JointElected, CoverageMark::JointDeleted, CoverageMark::JointInstalled]
@@ -96,6 +99,13 @@ fn a_majority_of_only_one_set_need_not_make_progress() {
         let ending = run_case(&pending_change("seed 1", core), &StopCondition::Any);
         assert!(ending.alarms.is_empty() && !ending.has_come_to_rest, "{ending:?}");
     }
+}
+
+/// In this run, a removed server's term keeps rising, and the voters ignore it.
+#[test]
+fn a_removed_candidate_does_not_hide_the_leader() {
+    let ending = run_seed(794, &options(Rules::ALL), &StopCondition::Any).ending;
+    assert!(ending.alarms.is_empty() && ending.has_come_to_rest, "{:?}", ending.alarms);
 }
 
 #[test]
