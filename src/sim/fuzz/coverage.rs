@@ -35,7 +35,7 @@ pub(super) struct Coverage {
     /// The entries of the requests whose outcome is unknown.
     unknown_entries: Vec<LogPosition>,
     elections_won: u64,
-    /// The nodes that have reported C_old,new as their configuration since they last started.
+    /// The nodes that have reported `C_old,new` as their configuration since they last started.
     joint_nodes: NodeSet,
 }
 

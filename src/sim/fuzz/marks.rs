@@ -53,11 +53,11 @@ table! {
     WrongHint("wrong-hint"),
     /// A message was lost because its link was full.
     QueueOverflow("queue-overflow"),
-    /// With --joint: a server won an election under C_old,new.
+    /// With --joint: a server won an election under `C_old,new`.
     JointElected("joint-elected"),
-    /// With --joint: a server deleted C_old,new from its log.
+    /// With --joint: a server deleted `C_old,new` from its log.
     JointDeleted("joint-deleted"),
-    /// With --joint: a server got C_old,new in a snapshot.
+    /// With --joint: a server got `C_old,new` in a snapshot.
     JointInstalled("joint-installed"),
 }
 

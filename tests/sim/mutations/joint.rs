@@ -65,7 +65,7 @@ fn a_run_ends_the_same_when_it_is_replayed_or_saved() {
     assert!(changes > 100, "only {changes} changes were asked for");
 }
 
-/// s1 and s2 have C_old,new for the change from s1 s2 s3 to s3 s4 s5, and the healthy servers are `core`.
+/// s1 and s2 have `C_old,new` for the change from s1 s2 s3 to s3 s4 s5, and the healthy servers are `core`.
 fn pending_change(header: &str, core: &[u64]) -> Case {
     let text = format!(
         "cluster 3; {header}; elect s1; settle; hold *->s1

@@ -329,7 +329,7 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
             );
         }
         StepDown::NoQuorum { heard, needed, joint } => {
-            prevote::loses_quorum(s, heard, needed, joint)?
+            prevote::loses_quorum(s, heard, needed, joint)?;
         }
         StepDown::Removed => members::retires(s)?,
         other => panic!("the second Raft does not know {other:?}"),

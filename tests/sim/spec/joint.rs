@@ -1,6 +1,6 @@
 //! Rules for joint consensus (§6), in our own words. [`super::majority`] says how both sets are counted.
 //!
-//! A change takes two entries. A client asks for the first, C_old,new. The leader appends the second, C_new, by itself.
+//! A change takes two entries. A client asks for the first, `C_old,new`. The leader appends the second, `C_new`, by itself.
 
 use super::ids::Ids;
 use super::members::{has_committed_own, ids, is_open_to_changes, node_set};
@@ -15,10 +15,10 @@ use granary::log::wire::{encode_members, members_of};
 use granary::node::Event;
 use granary::node::event::{ChangeDenial, IfJoint, JointStep, MembersCause, StepDown};
 
-/// The index that a request waits for until C_new is appended. No entry has it.
+/// The index that a request waits for until `C_new` is appended. No entry has it.
 const NOT_APPENDED: u64 = 0;
 
-/// A leader appends C_old,new for any new set of voters, even if only one server differs. A learner that is named becomes
+/// A leader appends `C_old,new` for any new set of voters, even if only one server differs. A learner that is named becomes
 /// a voter, and the others stay learners.
 pub fn begin(s: &mut Server, request: u64, new: NodeSet, ends: [u64; 2], term: u64) -> Verdict {
     demand!(
@@ -40,12 +40,12 @@ pub fn begin(s: &mut Server, request: u64, new: NodeSet, ends: [u64; 2], term: u
     Ok(())
 }
 
-/// C_new is due once C_old,new is committed, and so is an entry from the leader's own term.
+/// `C_new` is due once `C_old,new` is committed, and so is an entry from the leader's own term.
 fn is_end_due(s: &Server) -> bool {
     s.role == Role::Leader && s.joint.is_some() && s.changed_at <= s.commit && has_committed_own(s)
 }
 
-/// A leader appends C_new only when it is due. The client that asked this leader for the change now waits for that entry.
+/// A leader appends `C_new` only when it is due. The client that asked this leader for the change now waits for that entry.
 pub fn end(s: &mut Server, ends: [u64; 2], term: u64) -> Verdict {
     let Some([_, new]) = s.joint.as_ref().filter(|_| is_end_due(s)) else {
         return Err(format!("s{} appends C_new, which is not due", s.id));
@@ -57,13 +57,13 @@ pub fn end(s: &mut Server, ends: [u64; 2], term: u64) -> Verdict {
     replication::leader_appends(s, ends, term, &payload)
 }
 
-/// A leader appends C_new as soon as it is due, without waiting for a client or a tick.
+/// A leader appends `C_new` as soon as it is due, without waiting for a client or a tick.
 pub fn is_ended_if_due(s: &Server) -> Verdict {
     demand!(!is_end_due(s), "s{} does not append C_new, which is due", s.id);
     Ok(())
 }
 
-/// A leader that has just committed C_new tells the outgoing voters its commit index, and then sends them nothing more.
+/// A leader that has just committed `C_new` tells the outgoing voters its commit index, and then sends them nothing more.
 pub fn release_outgoing(s: &mut Server) {
     sending::predict(s);
     for peer in std::mem::take(&mut s.duties.farewells) {

@@ -129,7 +129,7 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
     Ok(encode_members(Members::new(node_set(&voters), node_set(&learners))))
 }
 
-/// A change is under way while C_old,new is the latest configuration, and until its last entry is committed.
+/// A change is under way while `C_old,new` is the latest configuration, and until its last entry is committed.
 pub fn is_changing(s: &Server) -> bool {
     s.joint.is_some() || s.changed_at > s.commit
 }

@@ -367,7 +367,7 @@ impl Spec {
         }
     }
 
-    /// A leader puts an entry in its log: its own no-op, C_new, or what a client asked for.
+    /// A leader puts an entry in its log: its own no-op, `C_new`, or what a client asked for.
     fn appended(
         &mut self,
         node: u64,

@@ -14,7 +14,7 @@ use super::state::{Body, Follower, Packet, Role, Server, Verdict, place};
 use crate::support::loops::LoopGuard;
 use granary::cluster::Fact;
 use granary::node::Event;
-use granary::node::event::{IfJoint, JointStep};
+use granary::node::event::JointStep;
 
 /// The reason that a leader is about to send entries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,7 +37,7 @@ pub fn predict_before(s: &mut Server, fact: &Fact) {
         }
         Fact::Node(Event::Commit { .. }) => s.duties.occasion == Some(Occasion::Appended),
         // The reply that made C_new due is answered first.
-        Fact::Node(Event::Appended { joint: IfJoint(Some(JointStep::End)), .. }) => true,
+        Fact::Node(Event::Appended { joint, .. }) => joint.0 == Some(JointStep::End),
         _ => false,
     };
     if is_sending {
@@ -68,7 +68,7 @@ pub fn predict(s: &mut Server) {
     }
 }
 
-/// A leader sends heartbeats when they are due, when it is told to, when it has committed C_new, and before it steps down
+/// A leader sends heartbeats when they are due, when it is told to, when it has committed `C_new`, and before it steps down
 /// as a removed server.
 pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
     demand!(

@@ -239,7 +239,7 @@ pub struct Duties {
     pub noop: bool,
     /// Followers whose heartbeats are due.
     pub heartbeats_to: Option<BTreeSet<u64>>,
-    /// Outgoing voters that must be told that C_new is committed.
+    /// Outgoing voters that must be told that `C_new` is committed.
     pub farewells: Vec<u64>,
     /// An occasion to send entries, whose messages have not been predicted yet.
     pub occasion: Option<Occasion>,
@@ -272,9 +272,9 @@ pub struct Server {
     pub voters: Ids,
     pub learners: Ids,
     pub changed_at: u64,
-    /// The old and the new voters, if that configuration is C_old,new. `voters` is then their union.
+    /// The old and the new voters, if that configuration is `C_old,new`. `voters` is then their union.
     pub joint: Option<[Ids; 2]>,
-    /// The old voters that are not among the new, if that configuration is C_new.
+    /// The old voters that are not among the new, if that configuration is `C_new`.
     pub left_out: Ids,
     pub settings: NodeSettings,
     pub is_pipelining: bool,
@@ -337,7 +337,7 @@ impl Server {
         members.chain(self.outgoing()).copied().filter(|peer| *peer != self.id)
     }
 
-    /// The voters that C_new leaves out, until it knows that C_new is committed.
+    /// The voters that `C_new` leaves out, until it knows that `C_new` is committed.
     pub fn outgoing(&self) -> &[u64] {
         if self.changed_at > self.commit { &self.left_out } else { &[] }
     }

@@ -17,6 +17,7 @@ const JOBS_MAX: u64 = 256;
 pub const OUT_DEFAULT: &str = ".";
 
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct FuzzArgs {
     /// Run the seeds from A to B-1
     #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seeds)]
