@@ -87,8 +87,9 @@ fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
             let mut row_by_count = BTreeMap::new();
             for _ in 0..PAGES_MAX {
                 let shown = window.shown();
-                // An alarm and a role play leave the presenter view.
-                if !shown.contains("─ Servers ─") {
+                // An alarm and a role play leave the presenter view, and the picture of the members replaces the ring.
+                let shows_members = shown.contains("Copies of ") || shown.contains("Votes for ");
+                if !shown.contains("─ Servers ─") && !shows_members {
                     // The first bracket of the screen belongs to the card at the top of the ring.
                     let is_card = |line: &str| {
                         // The mark of the selection replaces a bracket, except in the table of servers.

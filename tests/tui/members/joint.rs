@@ -3,6 +3,7 @@
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::choose_from_menu;
 use crate::support::window::scenarios::after;
+use granary::cluster::NodeView;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
 
@@ -45,7 +46,7 @@ fn the_menu_and_n_replace_the_leader() {
     next_until_committed(&mut window, 2);
     next_until_committed(&mut window, 3);
     window.sees("steps down");
-    assert_eq!(window.view().node(NodeId(1)).and_then(|it| it.role()), Some(Role::Follower));
+    assert_eq!(window.view().node(NodeId(1)).and_then(NodeView::role), Some(Role::Follower));
     window.press_until("n", |it| it.view().leader().is_some());
     assert_eq!(window.view().members().voters.listed(), "s2 s3 s4");
 }

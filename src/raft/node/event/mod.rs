@@ -536,9 +536,34 @@ impl Event {
         }
     }
 
+    /// The rule of joint consensus that governs this event, if there is one.
+    fn joint_rule(&self) -> Option<RuleName> {
+        match *self {
+            Self::VoteCounted { joint, .. }
+            | Self::PrevoteCounted { joint, .. }
+            | Self::Leader { joint, .. }
+            | Self::CommitHeld { why: CommitHold::Minority { joint, .. }, .. } => {
+                joint.0.map(|_| RuleName::BothMajorities)
+            }
+            Self::Configured {
+                why: MembersCause::Appended | MembersCause::Received,
+                new_voters,
+                ..
+            } => new_voters.0.map(|_| RuleName::BothMajorities),
+            Self::Appended { joint, .. } => joint.0.map(|step| match step {
+                JointStep::Begin => RuleName::BothMajorities,
+                JointStep::End | JointStep::EarlyEnd => RuleName::JointCommitsFirst,
+            }),
+            _ => None,
+        }
+    }
+
     /// The rule that governs this event, if there is one. `me` is the server on which it happened.
     pub fn rule(&self, me: NodeId) -> Option<RuleName> {
         use RuleName as R;
+        if let Some(rule) = self.joint_rule() {
+            return Some(rule);
+        }
         Some(match self {
             Self::Campaign { .. } => R::CampaignRaisesTerm,
             Self::VoteDenied { why: VoteDenial::StaleTerm { .. }, .. }
@@ -573,8 +598,7 @@ impl Event {
             Self::Compacted { .. } | Self::Configured { why: MembersCause::Installed, .. } => {
                 R::SnapshotKeepsMembers
             }
-            Self::Configured { new_voters: IfJoint(Some(_)), .. }
-            | Self::Appended { joint: IfJoint(Some(JointStep::Begin)), .. } => R::BothMajorities,
+
             Self::Configured { .. } => R::ConfigWhenAppended,
             Self::StrangerIgnored { .. } => R::AnyoneMayAsk,
             Self::SteppedDown { .. } => R::CandidateYields,

@@ -310,6 +310,9 @@ impl Event {
                 sentence(format!("ignore{s} {from}'s vote request"), contact.clause(me, wording))
             }
             Self::ReadWaits { why } => sentence("cannot answer the read yet", why.clause()),
+            Self::Configured { why, voters, .. } if voters.is_empty() => {
+                sentence(format!("no longer know{s} any members"), why.clause(wording))
+            }
             Self::Configured { why, voters, learners, new_voters } => {
                 let with_learners = match learners.len() {
                     0 => String::new(),

@@ -3,6 +3,7 @@
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::wording::situation::MISSED_REMOVAL;
 use crate::tui::view_model::View;
+use crate::tui::view_model::sheet::fractions;
 
 /// Returns the ways to name the candidates, longest first. The last one has only the leading candidate's name. Empty if
 /// there is no candidate.
@@ -21,7 +22,12 @@ pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
         count => format!(", +{count}"),
     };
     if candidates.len() > 1 {
-        let with_votes = |node: &NodeView<'_>| format!("{} {}", node.id(), view.vote_count(*node));
+        let with_votes = |node: &NodeView<'_>| match view.facts.votes(*node) {
+            Some(votes) if votes.is_joint() && view.shows().explanations => {
+                format!("{} {}", node.id(), fractions(votes))
+            }
+            _ => format!("{} {}", node.id(), view.vote_count(*node)),
+        };
         let items: Vec<_> = candidates.iter().map(with_votes).collect();
         for named in (1..=items.len()).rev() {
             let list = items[..named].join(", ");

@@ -3,7 +3,7 @@
 use super::coverage::Coverage;
 use super::{actions_of, follow, report, rules_of, seeds_or, with_either_setting};
 use crate::support::effort::short_or_long;
-use granary::cluster::{Action, Cluster, EventBuffer, Setup};
+use granary::cluster::{Action, Cluster, EventBuffer, NodeView, Setup};
 use granary::ids::{NodeId, NodeSet};
 use granary::play::parse_play;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -45,7 +45,7 @@ pub fn moments(setup: &Setup, actions: &[Action]) -> Vec<usize> {
     for (done, action) in (1..).zip(actions) {
         events.clear();
         let is_done = cluster.act(action, &mut events).is_ok();
-        let mut servers = cluster.view().nodes().filter_map(|node| node.raft());
+        let mut servers = cluster.view().nodes().filter_map(NodeView::raft);
         if is_done && servers.any(|it| it.members().joint.is_some() || !it.outgoing().is_empty()) {
             moments.push(done);
         }
