@@ -2,7 +2,7 @@
 
 use super::{ServerStatus, View, words};
 use crate::raft::ids::{Index, NodeSet};
-use crate::raft::node::{Event, Role};
+use crate::raft::node::{Event, Role, RuleName};
 use crate::session::milestones::Kind;
 use crate::sim::cluster::{Fact, NodeView};
 use crate::sim::explain::claim::VoterSet;
@@ -76,7 +76,9 @@ impl<'a> View<'a> {
     /// The change for the presenter view. It gives way to an election that has nothing to do with it, and stays for the
     /// moments after its commit.
     pub(crate) fn change_in_picture(&self) -> Option<ShownChange<'a>> {
-        if self.shows().viewpoint.is_some() || !self.shows().explanations {
+        // Two rows cannot show changes that overlap, as those of Figure 10 do.
+        let may_overlap = !self.cluster.rules().is_on(RuleName::OneChangeAtATime);
+        if self.shows().viewpoint.is_some() || !self.shows().explanations || may_overlap {
             return None;
         }
         let shown = self.change_in_box().filter(|it| !self.facts.is_complete(it.change));

@@ -97,3 +97,37 @@ fn a_refused_change_says_why_and_starts_no_server() {
     window.line("members s1 s6").sees("C_old,new, and that change must end first");
     assert_eq!(window.view().node_count(), 5);
 }
+
+#[test]
+fn guessed_commands_suggest_the_real_ones() {
+    let mut window = elected_by_hand().sized(120, 30);
+    window.line("add learner s4").sees("did you mean `learner s4`?").keys("Esc");
+    window.line("replace s1 with s4").sees("did you mean `members s2 s3 s4`?");
+}
+
+#[test]
+fn n_stops_when_a_candidate_has_a_majority_of_only_one_set() {
+    let mut window = after(3, STUCK).sized(120, 30);
+    window.keys("2 t n n").sees("s2 has 3 votes (old 3 of 3, new 1 of 3)");
+    window.sees("no majority of the new voters");
+}
+
+#[test]
+fn the_members_box_says_why_enough_copies_are_not_a_commit_yet() {
+    let mut window = elected_by_hand().sized(200, 50);
+    window.line("members s1 s2 s3 s4 s5").keys("n");
+    window.sees("It has enough copies, but s1");
+}
+
+#[test]
+fn a_server_with_a_majority_of_one_set_is_not_called_a_minority() {
+    let line = "elect s3; settle; members s1 s2 s3 s4 s5; partition s1 s2 | s3 s4 s5; settle";
+    let mut window = after(3, line).sized(200, 60);
+    window.keys("4 Enter").sees("no majority of the old voters").misses("minority");
+}
+
+#[test]
+fn the_projector_shows_no_rows_for_the_overlapping_changes_of_figure_10() {
+    let mut window = TestWindow::shipped("figure-10");
+    window.keys("V").press_until("n", |it| it.misses("Copies of").is_at_end_of_play());
+}

@@ -113,6 +113,12 @@ impl JointCount {
         format!("{} ({}: {self})", count_of(counted.len(), plural), counted.listed())
     }
 
+    /// Whether exactly one set has its majority.
+    #[cfg(feature = "sim")]
+    pub(crate) fn has_one_majority(self) -> bool {
+        self.old.is_short() != self.new.is_short()
+    }
+
     /// Names the sets that lack their majority; `None` if neither does.
     #[cfg(feature = "sim")]
     pub(crate) fn lacking(self) -> Option<&'static str> {

@@ -575,12 +575,6 @@ impl Event {
             Self::VoteGranted { .. }
             | Self::VoteDenied { why: VoteDenial::LogBehind { .. }, .. } => R::CandidateUpToDate,
             Self::VoteDenied { .. } => R::OneVotePerTerm,
-            Self::VoteCounted { joint: IfJoint(Some(_)), .. }
-            | Self::PrevoteCounted { joint: IfJoint(Some(_)), .. }
-            | Self::Leader { joint: IfJoint(Some(_)), .. }
-            | Self::CommitHeld {
-                why: CommitHold::Minority { joint: IfJoint(Some(_)), .. }, ..
-            } => R::BothMajorities,
             Self::VoteCounted { .. }
             | Self::PrevoteCounted { .. }
             | Self::Leader { .. }
@@ -598,13 +592,9 @@ impl Event {
             Self::Compacted { .. } | Self::Configured { why: MembersCause::Installed, .. } => {
                 R::SnapshotKeepsMembers
             }
-
             Self::Configured { .. } => R::ConfigWhenAppended,
             Self::StrangerIgnored { .. } => R::AnyoneMayAsk,
             Self::SteppedDown { .. } => R::CandidateYields,
-            Self::Appended {
-                joint: IfJoint(Some(JointStep::End | JointStep::EarlyEnd)), ..
-            } => R::JointCommitsFirst,
             Self::Appended { noop: true, .. } => R::NewLeaderNoop,
             Self::Appended { noop: false, .. } => R::OnlyLeaderAppends,
             Self::Taken { .. } | Self::AppendRefused { .. } => R::EntriesFollowMatch,

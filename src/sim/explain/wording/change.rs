@@ -116,6 +116,9 @@ fn describe_uncommitted<'a>(
     }
     let quorum = describe_quorum(facts, change, tallies);
     let requirement = match facts.entry_to_count(leader, entry) {
+        Some(own) if own.index == index && facts.copies(own, Some(leader)).is_enough() => {
+            format!("It has enough copies, but {id} must hear of them first.")
+        }
         Some(own) if own.index == index => format!("Committing it takes {quorum}."),
         Some(own) => format!("Committing it takes #{} on {quorum}.", own.index),
         None => format!(

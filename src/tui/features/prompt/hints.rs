@@ -77,6 +77,9 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
             "`{verb}` changes one server; to change several at once, type `{statement}`"
         );
     }
+    if let Some(statement) = as_other_change(app, verb, rest) {
+        return format!("did you mean `{statement}`?");
+    }
     let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
     if !has_hint && let Some(statement) = without_filler_word(app, text) {
         return format!("did you mean `{statement}`?");
@@ -107,11 +110,7 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
 /// The `members` statement that does what a line such as `add s4 s5` or `remove s2 s3 s4` asks for.
 fn as_change_of_voters(app: &App, verb: &str, servers: &str) -> Option<String> {
     let words = servers.split([' ', ',']).filter(|word| !word.is_empty() && *word != "and");
-    let named = words.map(|word| match typed_server::parse(word)? {
-        RequestTarget::Node(server) if server.0 <= NODES_MAX => Some(server),
-        _ => None,
-    });
-    let named: NodeSet = named.collect::<Option<_>>()?;
+    let named: NodeSet = words.map(server_named).collect::<Option<_>>()?;
     let voters = app.simulation.view().members().old_voters();
     let voters = match verb {
         "add" => voters.union(named),
@@ -120,6 +119,34 @@ fn as_change_of_voters(app: &App, verb: &str, servers: &str) -> Option<String> {
     };
     let statement = format!("members {}", voters.listed());
     (named.len() > 1 && app.simulation.parse(&statement).is_ok()).then_some(statement)
+}
+
+/// The statement for `add learner s4`, or for `replace s1 with s4`.
+fn as_other_change(app: &App, verb: &str, rest: &str) -> Option<String> {
+    let words: Vec<_> =
+        rest.split_whitespace().filter(|word| !is_one_of(word, "a as by with")).collect();
+    let statement = match (verb, &words[..]) {
+        ("add", ["learner", server] | [server, "learner"]) => {
+            format!("learner {}", server_named(server)?)
+        }
+        ("replace", [old, new]) => {
+            let mut voters = app.simulation.view().members().old_voters();
+            if !voters.remove(server_named(old)?) || !voters.insert(server_named(new)?) {
+                return None;
+            }
+            format!("members {}", voters.listed())
+        }
+        _ => return None,
+    };
+    app.simulation.parse(&statement).is_ok().then_some(statement)
+}
+
+/// The server that a word such as `s4` or `4` names, which need not exist.
+fn server_named(word: &str) -> Option<NodeId> {
+    match typed_server::parse(word)? {
+        RequestTarget::Node(server) if (1..=NODES_MAX).contains(&server.0) => Some(server),
+        _ => None,
+    }
 }
 
 /// Offers the statements of a verb's example that are possible now, or else says how the verb is used.

@@ -5,7 +5,7 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
-use crate::raft::node::event::{AppendDenial, CommitCause, VoteDenial};
+use crate::raft::node::event::{AppendDenial, CommitCause, IfJoint, VoteDenial};
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageKind;
 use crate::session::parts::facts::facts_of;
@@ -110,6 +110,15 @@ impl Rule<'_> {
             | Event::PrevoteDenied { to, .. }
             | Event::RequestIgnored { from: to, .. } => {
                 (Kind::Election, self.is_awaited_vote(event, to))
+            }
+            // A majority of only one set is what joint consensus is about.
+            Event::VoteCounted { term, joint: IfJoint(Some(counts)), .. } => {
+                let is_this_campaign =
+                    |it| matches!(it, Event::Campaign { term: its, .. } if its == term);
+                (
+                    Kind::Election,
+                    counts.has_one_majority() && self.has_campaigned(server, is_this_campaign),
+                )
             }
             Event::Leader { .. } => (Kind::Win, true),
             Event::SteppedDown { was, .. } => (Kind::StepDown, was == Role::Leader),
