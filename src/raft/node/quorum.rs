@@ -54,6 +54,16 @@ impl Quorum {
         self.size.saturating_sub(count)
     }
 
+    /// The quorum that `count` voters reach with `shortfall` more.
+    pub(super) fn completing(count: usize, shortfall: usize) -> Self {
+        Self { size: count + shortfall }
+    }
+
+    /// The fewest voters that make up the shortfalls of two quorums, if `shared` of the remaining voters count in both.
+    pub(super) fn shortfall_of_both(old: usize, new: usize, shared: usize) -> usize {
+        old + new - shared.min(old).min(new)
+    }
+
     /// Whether this quorum is more than half of `voters`, so that any two quorums share a server.
     pub(super) fn is_majority_of(self, voters: NodeSet) -> bool {
         self.size * 2 > voters.len()

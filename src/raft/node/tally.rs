@@ -112,7 +112,7 @@ impl Tally {
     #[inline(always)]
     pub fn needed(self) -> usize {
         if self.second.is_some() {
-            self.counted.len() + self.missing()
+            Quorum::completing(self.counted.len(), self.missing()).size()
         } else {
             self.first.quorum.size()
         }
@@ -123,9 +123,9 @@ impl Tally {
         let Some([old, new]) = self.halves() else {
             return self.first.quorum.shortfall(self.counted.len());
         };
-        // A server in both sets would count in both.
+
         let shared = old.uncounted().intersection(new.uncounted()).len();
-        old.missing() + new.missing() - shared.min(old.missing()).min(new.missing())
+        Quorum::shortfall_of_both(old.missing(), new.missing(), shared)
     }
 
     #[inline(always)]
@@ -137,7 +137,8 @@ impl Tally {
     #[inline(always)]
     pub(super) fn is_enough_with(self, extra: usize) -> bool {
         let is_met = |set: VoterSet| {
-            set.quorum.is_met_by(self.counted.intersection(set.voters).len() + extra)
+            let count = self.counted.intersection(set.voters).len() + extra;
+            set.quorum.is_met_by(count)
         };
         is_met(self.first) && self.second.is_none_or(is_met)
     }
