@@ -3,7 +3,8 @@
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::cluster::{ClusterView, Setup};
+use granary::cluster::{ClusterView, NodeView, Setup};
+use granary::ids::NodeSet;
 use granary::node::Role;
 use granary::session::Simulation;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -31,9 +32,20 @@ fn rivals_that_do_not_fit_are_counted() {
     window.sized(120, 30).sees("◆ votes: s4 2, s1 1, s2 1, s3 1 ");
 }
 
-/// The candidates of the highest term that has any, with their votes. The one with the most votes comes first.
-fn rivals(view: ClusterView<'_>) -> Vec<(u64, u64)> {
-    let candidates = || view.nodes().filter(|node| node.role() == Some(Role::Candidate));
+/// The servers that some server knows to be removed.
+fn known_removals(view: ClusterView<'_>) -> NodeSet {
+    let committed = view.nodes().map(|node| node.members_at(node.commit_index()).voters);
+    let all = NodeSet::first(view.node_count() as u64);
+    committed.filter(|it| !it.is_empty()).flat_map(|it| all.difference(it).iter()).collect()
+}
+
+/// The candidates of the highest term that has any, with their votes, unless they were removed and do not know it. The one with the most votes comes first.
+fn rivals(view: ClusterView<'_>, removed: NodeSet) -> Vec<(u64, u64)> {
+    let is_unaware = |node: NodeView<'_>| {
+        removed.contains(node.id()) && node.members().voters.contains(node.id())
+    };
+    let candidates =
+        || view.nodes().filter(|node| node.role() == Some(Role::Candidate) && !is_unaware(*node));
     let term = candidates().map(|node| node.hard_state().term).max();
     let rivals = candidates().filter(|node| Some(node.hard_state().term) == term);
     let mut rivals: Vec<_> = rivals.map(|node| (node.id().0, node.votes().len() as u64)).collect();
@@ -86,13 +98,23 @@ fn random_elections_show_the_leading_candidates_at_every_width() {
         if seed % 2 == 1 {
             window.line("elect s1; settle; remove s2; settle; crash s1");
         }
+        let mut removed = known_removals(window.view());
         for _ in 0..12 {
             let server = format!("s{}", rng.random_range(1..=size));
             window.line(&moves[rng.random_range(0..moves.len())].replace('A', &server));
-            let rivals = rivals(window.keys("Esc").view());
+            removed = removed.union(known_removals(window.keys("Esc").view()));
+            let rivals = rivals(window.view(), removed);
             window.size = (rng.random_range(60..=200), 30);
             for _ in 0..2 {
                 let line = top_line(window.keys("V"));
+                if line.contains("was removed") {
+                    let is_named = |id| line.contains(&format!("◆ {id} was removed"));
+                    assert!(
+                        rivals.is_empty() && removed.iter().any(is_named),
+                        "seed {seed}: {line}"
+                    );
+                    continue;
+                }
                 let Some((named, unnamed_count)) = listed(&line) else { continue };
                 let context = format!("seed {seed}, {rivals:?}: {line}");
                 assert!(!named.is_empty() && rivals.starts_with(&named), "{context}");
