@@ -117,11 +117,23 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
         }
         // Each candidate counts its own vote.
         (
-            Event::VoteCounted { from, term, votes, .. },
-            Event::VoteCounted { from: from_b, term: term_b, votes: votes_b, .. },
+            Event::VoteCounted { from, term, votes, members, joint, .. },
+            Event::VoteCounted {
+                from: from_b,
+                term: term_b,
+                votes: votes_b,
+                members: members_b,
+                joint: joint_b,
+                ..
+            },
         ) => {
             let are_own_votes = Some(*from) == a.node && Some(*from_b) == b.node;
-            are_own_votes && term == term_b && votes.len() == 1 && votes_b.len() == 1
+            let have_same_count = (members, joint) == (members_b, joint_b);
+            are_own_votes
+                && have_same_count
+                && term == term_b
+                && votes.len() == 1
+                && votes_b.len() == 1
         }
         // The leader refuses because it leads, and followers because they hear from it, so the leader gets its own row.
         (

@@ -131,3 +131,10 @@ fn the_projector_shows_no_rows_for_the_overlapping_changes_of_figure_10() {
     let mut window = TestWindow::shipped("figure-10");
     window.keys("V").press_until("n", |it| it.misses("Copies of").is_at_end_of_play());
 }
+
+#[test]
+fn a_win_under_joint_consensus_is_explained_by_both_majorities() {
+    let mut window = after(3, "elect s1; settle; members s3 s4 s5; tick; crash s1").sized(120, 30);
+    window.keys("V").press_until("n", |it| it.view().leader().is_some());
+    window.sees("because it has a majority of each set: old 2 of 3").misses("votes is a majority");
+}

@@ -135,10 +135,12 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answ
     let winning_votes = cx.facts.describe_tally(votes, "votes");
     let needed = votes.needs();
     let text = format!("{id} leads term {term}: it won with {winning_votes}, and needed {needed}");
+    // The election may have been held under another configuration than the latest.
+    let rule = if votes.is_joint() { RuleName::BothMajorities } else { RuleName::Majority };
     if !votes.is_majority() {
         answer.add_reason(format!("{text}; {} was off", rule_off_at_election(cx, id)));
-    } else if cx.facts.view.rules().is_on(cx.counting_rule()) {
-        answer.add_count_reason(cx, text);
+    } else if [cx.counting_rule(), rule].iter().all(|it| cx.facts.view.rules().is_on(*it)) {
+        answer.add_rule_reason(rule, text);
     } else {
         // The counting rule that is off now had no part in the election, so it is not cited.
         answer.add_reason(text);

@@ -260,10 +260,10 @@ fn reason_in(
 
 fn detail(event: &ClusterEvent, run: &dyn Circumstances) -> Option<String> {
     match event.fact {
-        Fact::Node(Event::Leader { votes, members, .. }) => Some(match votes.len() {
+        Fact::Node(Event::Leader { votes, members, joint, .. }) => Some(match votes.len() {
             1 if votes.contains(event.node?) => "with its own vote".to_owned(),
             2..=VOTERS_NAMED_MAX => format!("with the votes of {}", join_with("and", votes.iter())),
-            count => format!("with {count} of {members} votes"),
+            count => format!("with {}", joint.with_noun(count, members, "votes")),
         }),
         // The refusal would seem to be about the election that the candidate has begun since.
         Fact::Node(Event::VoteDenied { to, term, why })
@@ -289,8 +289,11 @@ fn follow_up(
     because: &str,
 ) -> Option<String> {
     match event.fact {
-        Fact::Node(Event::Leader { votes, members, .. }) if event.off.is_none() => {
-            Some(format!("because {} of {members} votes is a majority", votes.len()))
+        Fact::Node(Event::Leader { votes, members, joint, .. }) if event.off.is_none() => {
+            Some(match joint.0 {
+                Some(counts) => format!("because it has a majority of each set: {counts}"),
+                None => format!("because {} of {members} votes is a majority", votes.len()),
+            })
         }
         Fact::Node(
             Event::Campaign { why: CampaignCause::Asked, .. }

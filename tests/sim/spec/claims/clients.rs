@@ -14,7 +14,7 @@ use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterEvent, EventBuffer, Fact};
 use granary::ids::Index;
 use granary::log::LogPosition;
-use granary::node::RuleName;
+use granary::node::{Event, RuleName};
 use granary::play::Run;
 use granary::session::{RequestRecord, Simulation};
 use granary::transport::{AppendOutcome, Envelope, InFlight, Message};
@@ -155,6 +155,13 @@ impl Write<'_> {
         match self.outcome(&events) {
             Some(Outcome::Ok) => Ok(Ruling::Judged),
             Some(_) => Ok(Ruling::Waived("its leader is deposed first")),
+            // The line speaks of `C_old,new`. Whether `C_new` is stuck shows only once it is appended.
+            None if self.leader().joint.is_some()
+                && matches!(self.record.what, Request::Voters(_))
+                && events.iter().any(|event| self.commits_entry(event)) =>
+            {
+                Ok(Ruling::Judged)
+            }
             None if events.iter().any(|event| event.fact.is_crash()) => {
                 Ok(Ruling::Waived("a server crashes first"))
             }
@@ -163,6 +170,10 @@ impl Write<'_> {
             }
             None => Err("the client never gets an answer".to_owned()),
         }
+    }
+
+    fn commits_entry(&self, event: &ClusterEvent) -> bool {
+        matches!(event.fact, Fact::Node(Event::Commit { to, .. }) if to >= self.entry.index)
     }
 
     fn is_committed(&self) -> Judgement {

@@ -141,6 +141,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         })
     }),
     ("A new election needs a timer to run out", |m, _| {
+        // The only voter wins in the step in which it campaigns.
         let has_begun = |s: &Server| s.role == Role::Candidate && s.term() > m.s(s.id).term();
         let has_election = |spec: &Spec| spec.servers.values().filter(|s| s.up).any(has_begun);
         !m.eventually_holds("clock all 0; tick 30", has_election)
@@ -397,6 +398,7 @@ fn agrees(m: &Moment<'_>, n: &[u64], s: &Server) -> bool {
 }
 
 fn is_in_earlier_term(m: &Moment<'_>, n: &[u64]) -> bool {
+    // The only voter wins in the step in which it campaigns.
     let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
     m.leaders().any(|s| s.id == n[0] && s.term() < n[1])
         && has_begun
@@ -421,6 +423,7 @@ fn restarts_timers(m: &Moment<'_>, n: &[u64]) -> bool {
             *previous = s.timer;
             !(has_risen && s.leader == Some(n[0]))
         });
+        // The only voter wins in the step in which it campaigns.
         let has_begun = |s: &Server| s.up && s.term() > m.s(n[0]).term();
         timers.is_empty()
             || spec.servers[&n[0]].role != Role::Leader
@@ -700,8 +703,10 @@ impl Moment<'_> {
         let ranks = keys.filter_map(|key| OFFER_ORDER.iter().position(|it| *it == key));
         demand!(ranks.is_sorted(), "the offers are out of order, in `{line}`");
         if let Some((keys, _)) = line.split_once("start election") {
-            let has_begun =
-                |s: &Server| s.role == Role::Candidate && s.term() > self.s(s.id).term();
+            // The only voter wins in the step in which it campaigns.
+            let has_begun = |s: &Server| {
+                matches!(s.role, Role::Candidate | Role::Leader) && s.term() > self.s(s.id).term()
+            };
             // Without a digit, the offer is for the selected server, which is s1.
             let elect = format!("elect s{}; tick 8", numbers(keys).first().unwrap_or(&1));
             let starts = self.eventually_holds(&elect, |spec| {

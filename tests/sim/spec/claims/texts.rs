@@ -12,7 +12,7 @@ type Backing = (&'static str, fn(&Claim) -> bool);
 const PHRASES: &[Backing] = &[
     ("timers are off", |it| matches!(it, Claim::Timer(_, TimerStatus::Off))),
     ("timer runs out", |it| matches!(it, Claim::Timer(_, TimerStatus::RunsOut { .. }))),
-    ("was removed", |it| matches!(it, Claim::Membership(_, MemberStatus::Removed))),
+    ("was removed", |it| matches!(it, Claim::Membership(_, MemberStatus::Removed) | Claim::Out(_))),
     ("\"removed\"", |it| matches!(it, Claim::Membership(_, MemberStatus::Removed))),
     ("waiting for clients", |it| matches!(it, Claim::Waiting(_, 0))),
     ("no client is waiting", |it| matches!(it, Claim::Waiting(_, 0))),
@@ -57,6 +57,9 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
     for (phrase, backs) in PHRASES {
         demand!(!text.contains(phrase) || claims.iter().any(backs), "no claim backs `{phrase}`");
     }
+    // The counts of a predicted step-down are part of an event, which `Claim::Happens` tries on a copy.
+    let lines = text.lines().map(|line| line.split(", so it counts old ").next().unwrap_or(line));
+    let text = &lines.collect::<Vec<_>>().join("\n");
     names_true_majorities(text, claims)?;
     let text = &text.replace(" of the ", " of ");
     let words: Vec<_> =
