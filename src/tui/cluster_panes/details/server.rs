@@ -441,7 +441,7 @@ fn add_faults(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let reachable = view.facts.reach.around(node.id());
         let servers = view.cluster.nodes().map(NodeView::id).collect();
         let direction = view.facts.reach.direction_among(node.id(), servers);
-        let remark = match view.facts.reached(node).lacking() {
+        let remark = match view.facts.reach.tally(node.id()).lacking() {
             Some(sets) => format!("no majority of {sets}"),
             None if direction == Direction::Outgoing => "a minority".to_owned(),
             None => "no majority".to_owned(),
