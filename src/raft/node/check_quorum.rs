@@ -47,6 +47,13 @@ impl RaftNode {
         self.voters_among(self.peers().iter().filter(has_replied).collect())
     }
 
+    /// Lets every follower's silence count from zero, because nothing was counted while check-quorum was not in force.
+    pub(super) fn forget_silence(&mut self) {
+        if let RoleState::Leader(leadership) = &mut self.state {
+            leadership.progress.values_mut().for_each(Progress::reset_silence);
+        }
+    }
+
     /// Records that a follower has replied, so that it counts towards the leader's quorum.
     pub(super) fn record_contact(&mut self, follower: NodeId) {
         if let Some(progress) = self.progress_mut(follower) {

@@ -146,7 +146,7 @@ impl RaftNode {
             digest.write((has_asked.then_some(waiting_ticks), must_override_leader));
             digest.nodes(refusals.iter());
         }
-        if settings.prevote || settings.checkquorum {
+        if settings.prevote || settings.checks_quorum() {
             // With the clocks stopped, all that matters is whether the node hears from a leader.
             let leader_heard_ago = self
                 .hears_leader()
@@ -200,7 +200,7 @@ impl RaftNode {
                 );
             }
             digest.write(transfer.map(|transfer| transfer.left));
-            if self.settings.checkquorum {
+            if self.settings.checks_quorum() {
                 let follower_silences = progress
                     .iter()
                     .map(|(node, progress)| (node, progress.silent_ticks().min(timeout)));

@@ -57,7 +57,7 @@ impl RaftNode {
         self.hard_state = HardState { term, vote };
         // Under check-quorum, a server that hears the leader would ignore an ordinary vote request.
         let must_override_leader =
-            self.settings.checkquorum && matches!(why, CampaignCause::Transfer { .. });
+            self.settings.checks_quorum() && matches!(why, CampaignCause::Transfer { .. });
         let candidacy = Candidacy {
             refusals: NodeSet::EMPTY,
             waiting_ticks: 0,

@@ -173,14 +173,14 @@ impl RaftNode {
             elections::heartbeat_due(self.rules, silent_ticks, self.settings.heartbeat_ticks);
         !is_heartbeat_due
             && self.rules.is_pipelining()
-            && !self.settings.checkquorum
+            && !self.settings.checks_quorum()
             && leadership.transfer.is_none()
             && self.snapshot.is_none()
     }
 
     /// One tick of a leader's clock.
     pub(super) fn tick_leader(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
-        if self.settings.checkquorum {
+        if self.settings.checks_quorum() {
             self.check_quorum(rng, effects);
         }
         // It may just have stepped down.

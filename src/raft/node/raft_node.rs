@@ -249,6 +249,9 @@ impl RaftNode {
     /// Changes the settings. If the range of election timeouts changes, the timer restarts.
     pub fn set_settings(&mut self, settings: NodeSettings, rng: &mut SeededRng) {
         let has_new_timeouts = self.settings.election_ticks != settings.election_ticks;
+        if settings.checks_quorum() && !self.settings.checks_quorum() {
+            self.forget_silence();
+        }
         self.settings = settings;
         if has_new_timeouts && !self.is_leading() {
             self.reset_timer(rng);

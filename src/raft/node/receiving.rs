@@ -32,7 +32,7 @@ impl RaftNode {
         self.recent_peers.record(from);
         // Does nothing unless the rule `timer-reset-earned` is off.
         self.restart_timer_if_required(TimerCause::OtherMessage, rng);
-        if self.settings.checkquorum {
+        if self.settings.checks_quorum() {
             if envelope.term == self.hard_state.term
                 && self.proves_sender_hears_leader(&envelope.message)
             {

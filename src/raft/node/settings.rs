@@ -28,6 +28,11 @@ pub struct NodeSettings {
     /// How many applied entries a compaction leaves in the log, 1 or more. A snapshot is taken at the first tick at
     /// which the log has twice that many applied entries. With `None`, snapshots are taken only on request.
     pub snapshot_entries: Option<u64>,
+    /// Whether a leader holds a lease, during which it answers reads without asking the others (diss. 6.4.1). This
+    /// trusts the servers' clocks, and needs the same setting on all of them.
+    pub lease: bool,
+    /// Whether a follower or a learner answers a read, after asking the leader how far it must have applied (diss. 6.4).
+    pub follower_reads: bool,
 }
 
 /// How far a leader goes back when a follower's log does not match.
@@ -55,6 +60,16 @@ impl NodeSettings {
     pub fn election_ticks_min(&self) -> u64 {
         self.election_ticks.map_or(ELECTION_TICKS_WITHOUT_TIMER, |(min, _)| min)
     }
+
+    /// The longest election timeout, in ticks. Without a timer, the usual range is assumed: up to twice the minimum.
+    pub(crate) fn election_ticks_max(&self) -> u64 {
+        self.election_ticks.map_or(2 * ELECTION_TICKS_WITHOUT_TIMER, |(_, max)| max)
+    }
+
+    /// Whether check-quorum is in force. Leases need it, whatever [`Self::checkquorum`] says.
+    pub fn checks_quorum(&self) -> bool {
+        self.checkquorum || self.lease
+    }
 }
 
 impl Default for NodeSettings {
@@ -69,6 +84,8 @@ impl Default for NodeSettings {
             prevote: false,
             checkquorum: false,
             snapshot_entries: None,
+            lease: false,
+            follower_reads: false,
         }
     }
 }

@@ -152,12 +152,7 @@ impl RaftNode {
             // It is seeking votes itself, or leads.
             return Some(0);
         };
-        let timeout_max = match self.settings.election_ticks {
-            Some((_, max)) => max,
-            // Without a timer, assume the usual range: up to twice the minimum.
-            None => 2 * self.settings.election_ticks_min(),
-        };
-        Some(timeout_max.saturating_sub(silent_ticks))
+        Some(self.settings.election_ticks_max().saturating_sub(silent_ticks))
     }
 
     /// The transfer in progress, if any.

@@ -158,8 +158,8 @@ table! {
 }
 
 const _: () = assert!(
-    RULES.len() <= u64::BITS as usize,
-    "`Rules` has one bit of a `u64` for each rule: widen it before you add another rule"
+    RULES.len() <= u128::BITS as usize,
+    "`Rules` has one bit of a `u128` for each rule: widen it before you add another rule"
 );
 
 impl Serialize for RuleName {
@@ -173,7 +173,7 @@ impl Serialize for RuleName {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].
-    off_bits: u64,
+    off_bits: u128,
     behaviour: Behaviour,
     is_pipelining: bool,
 }
@@ -229,7 +229,7 @@ impl Rules {
         // Called for every decision while a rule is off, so it does not go through the whole table.
         let mut remaining_bits = self.off_bits;
         std::iter::from_fn(move || {
-            // Once no bit is left, the position is 64, which is beyond the table.
+            // Once no bit is left, the position is 128, which is beyond the table.
             let row = RULES.get(remaining_bits.trailing_zeros() as usize)?;
             // Clears the lowest bit that is set.
             remaining_bits &= remaining_bits - 1;

@@ -200,7 +200,7 @@ impl Facts<'_> {
     /// Local ticks until check-quorum makes a leader step down if no more replies arrive, and the voters whose replies
     /// could postpone that. `None` if check-quorum cannot make it step down.
     pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {
-        let raft = leader.raft().filter(|raft| raft.settings().checkquorum)?;
+        let raft = leader.raft().filter(|raft| raft.settings().checks_quorum())?;
         // A paused leader's clock does not run, and the replies queued for it will count when it resumes.
         if leader.is_paused() {
             return None;

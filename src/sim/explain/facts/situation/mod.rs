@@ -283,7 +283,7 @@ impl<'a> Majority<'a, '_> {
             self.with_role(Role::Leader).find(|node| node.hard_state().term < higher_term)?;
         // A leader ignores the term of a pre-vote request and, with check-quorum, of a vote request.
         let settings = leader.raft()?.settings();
-        let yields_to_any_message = !settings.prevote && !settings.checkquorum;
+        let yields_to_any_message = !settings.prevote && !settings.checks_quorum();
         Some(Situation::Outdated { leader: leader.id(), higher_term, yields_to_any_message })
     }
 
