@@ -154,6 +154,7 @@ fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
         prevote,
         checkquorum,
         snapshot_entries,
+        ..NodeSettings::default()
     }
 }
 
