@@ -85,7 +85,7 @@ impl<P> MessageSearch<P> {
     pub fn new(server: NodeId, facts: &Facts<'_>) -> Self {
         let patience_ticks = facts.round_ticks();
         let has_read = facts.view.node(server).is_some_and(|node| node.reads().next().is_some());
-        let counts_replies = has_read || facts.view.setup().node.checkquorum;
+        let counts_replies = has_read || facts.view.setup().node.checks_quorum();
         Self {
             server,
             patience_ticks,

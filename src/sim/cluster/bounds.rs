@@ -11,6 +11,7 @@ use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::raft::ids::NODES_MAX;
 use crate::raft::log::addresses::ADDRESS_BYTES_MAX;
 use crate::raft::node::NodeSettings;
+use crate::raft::node::event::words::ticks;
 use std::ops::RangeInclusive;
 use thiserror::Error;
 
@@ -68,10 +69,36 @@ fn check_node(settings: &NodeSettings) -> Result<(), OutOfBounds> {
     check("inflight_max", settings.inflight_max, 1..=u64::MAX)
 }
 
+/// The error for a heartbeat interval that is not shorter than every election timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[error(
+    "the heartbeat interval ({}) must be shorter than the minimum election timeout ({}), as with `set election {}..{}`{}",
+    ticks(*.heartbeat),
+    ticks(*.election_min),
+    .heartbeat.saturating_mul(3),
+    .heartbeat.saturating_mul(6),
+    shorter_heartbeat(*.election_min)
+)]
+pub struct SlowHeartbeat {
+    heartbeat: u64,
+    election_min: u64,
+}
+
+fn shorter_heartbeat(election_min: u64) -> String {
+    match election_min {
+        0 | 1 => String::new(),
+        _ => format!(" or `set heartbeat {}`", (election_min / 3).max(1)),
+    }
+}
+
 /// Checks that the heartbeat interval is shorter than every election timeout.
-pub(super) fn check_timers(settings: &NodeSettings) -> Result<(), OutOfBounds> {
-    let Some((min, _)) = settings.election_ticks else { return Ok(()) };
-    check("the shortest election timeout", min, settings.heartbeat_ticks + 1..=u64::MAX)
+pub(crate) fn check_timers(settings: &NodeSettings) -> Result<(), SlowHeartbeat> {
+    match settings.election_ticks {
+        Some((election_min, _)) if settings.heartbeat_ticks >= election_min => {
+            Err(SlowHeartbeat { heartbeat: settings.heartbeat_ticks, election_min })
+        }
+        _ => Ok(()),
+    }
 }
 
 fn check_network(settings: &NetworkSettings) -> Result<(), OutOfBounds> {

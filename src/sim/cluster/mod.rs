@@ -39,7 +39,7 @@ mod used_names;
 pub mod view;
 
 pub use action::Action;
-pub use bounds::OutOfBounds;
+pub use bounds::{OutOfBounds, SlowHeartbeat};
 pub use cluster::{Cluster, EventBuffer};
 pub use event::{
     ArmedCrash, Cause, ClusterEvent, CrashKind, EVENTS, EventId, EventRow, Fact, Loss,

@@ -65,9 +65,9 @@ impl Setup {
 
     /// Whether all extensions of Figure 2 are off, as in [`Self::textbook`].
     pub(crate) fn is_textbook(&self) -> bool {
-        let NodeSettings { noop, backtrack, prevote, checkquorum, .. } = self.node;
-        !(self.rules.is_pipelining() || noop || prevote || checkquorum)
-            && backtrack == Backtrack::One
+        let NodeSettings { noop, backtrack, prevote, follower_reads, .. } = self.node;
+        let has_feature = noop || prevote || follower_reads || self.node.checks_quorum();
+        !(self.rules.is_pipelining() || has_feature) && backtrack == Backtrack::One
     }
 
     /// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
@@ -209,6 +209,13 @@ impl Setting {
             Self::Sync(ticks) => *sync_ticks = ticks,
             Self::Noop(on) => node.noop = on,
             Self::Election(range) => node.election_ticks = range,
+            Self::PreVote(on) => node.prevote = on,
+            Self::CheckQuorum(on) => node.checkquorum = on,
+            Self::Heartbeat(ticks) => node.heartbeat_ticks = ticks,
+            Self::Backtrack(backtrack) => node.backtrack = backtrack,
+            Self::Snapshot(entries) => node.snapshot_entries = entries,
+            Self::Lease(on) => node.lease = on,
+            Self::FollowerReads(on) => node.follower_reads = on,
         }
     }
 }

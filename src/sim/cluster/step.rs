@@ -7,7 +7,7 @@ use super::action::{
     Action, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
     RequestTarget,
 };
-use super::bounds::OutOfBounds;
+use super::bounds::{OutOfBounds, SlowHeartbeat};
 use super::event::Setting;
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::RuleName;
@@ -132,6 +132,8 @@ pub enum StepError {
     NotLost,
     #[error(transparent)]
     OutOfBounds(#[from] OutOfBounds),
+    #[error(transparent)]
+    SlowHeartbeat(#[from] SlowHeartbeat),
 }
 
 /// The end of the sentence for [`NoEffect::NotApplied`].

@@ -180,6 +180,12 @@ impl ClusterSpec {
         if !play.setup.rules.is_pipelining() {
             return Err("server processes always pipeline: remove `set pipeline off`".to_owned());
         }
+        let node = play.setup.node;
+        for (word, is_on) in [("lease", node.lease), ("followerreads", node.follower_reads)] {
+            if is_on {
+                return Err(format!("only the simulator has `{word}`: remove `set {word} on`"));
+            }
+        }
         let restored = lines.restored;
         let addresses = lines.into_founder_addresses(play.setup.nodes)?;
         Ok(Self { secret, tick_ms, addresses, setup: play.setup, restored })

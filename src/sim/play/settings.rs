@@ -44,7 +44,8 @@ pub const SETTINGS: &[SettingRow] = &[
         ValueSyntax::Custom { read: read_election, write: write_election })
         .during_run(|setup| Setting::Election(setup.node.election_ticks)),
     row("heartbeat", "2", "Ticks between heartbeats; below the election minimum.",
-        ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.heartbeat_ticks }),
+        ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.heartbeat_ticks })
+        .during_run(|setup| Setting::Heartbeat(setup.node.heartbeat_ticks)),
     row("delay", "1..3", "Ticks that a message travels, or a range such as 1..3.",
         ValueSyntax::Custom { read: read_delay, write: write_delay })
         .during_run(|setup| Setting::Delay(setup.network.delay_min, setup.network.delay_max)),
@@ -72,13 +73,23 @@ pub const SETTINGS: &[SettingRow] = &[
     row("inflight", "1", "The most unanswered AppendEntries with entries, per follower, when pipelining.",
         ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.inflight_max }),
     row("backtrack", "one", "After a rejection, go back by a `term`, or by `one` index.",
-        ValueSyntax::Custom { read: read_backtrack, write: write_backtrack }),
+        ValueSyntax::Custom { read: read_backtrack, write: write_backtrack })
+        .during_run(|setup| Setting::Backtrack(setup.node.backtrack)),
     row("prevote", "on", "Whether a server asks who would vote for it before it starts an election.",
-        ValueSyntax::Switch(|setup| &mut setup.node.prevote)),
+        ValueSyntax::Switch(|setup| &mut setup.node.prevote))
+        .during_run(|setup| Setting::PreVote(setup.node.prevote)),
     row("checkquorum", "on", "Whether a leader that hears no majority steps down.",
-        ValueSyntax::Switch(|setup| &mut setup.node.checkquorum)),
+        ValueSyntax::Switch(|setup| &mut setup.node.checkquorum))
+        .during_run(|setup| Setting::CheckQuorum(setup.node.checkquorum)),
     row("snapshot", "10", "Entries between snapshots, and as many stay in the log; `off`: only by `snapshot`.",
-        ValueSyntax::Custom { read: read_snapshot, write: write_snapshot }),
+        ValueSyntax::Custom { read: read_snapshot, write: write_snapshot })
+        .during_run(|setup| Setting::Snapshot(setup.node.snapshot_entries)),
+    row("lease", "on", "Whether a leader that holds a lease answers reads at once; implies check-quorum.",
+        ValueSyntax::Switch(|setup| &mut setup.node.lease))
+        .during_run(|setup| Setting::Lease(setup.node.lease)),
+    row("followerreads", "on", "Whether a follower answers reads, after it has asked the leader for a read index.",
+        ValueSyntax::Switch(|setup| &mut setup.node.follower_reads))
+        .during_run(|setup| Setting::FollowerReads(setup.node.follower_reads)),
 ];
 
 const fn row(

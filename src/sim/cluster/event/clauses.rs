@@ -9,6 +9,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::event::words::{
     Actor, Sentence, Wording, count, nodes, read_proof_clause, sentence,
 };
+use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{ChangeKind, MemberChange, ReadProof};
 use crate::raft::text::short;
 use crate::raft::transport::MessageKind;
@@ -380,5 +381,30 @@ pub(super) fn setting(setting: Setting) -> String {
             format!("election timeouts are {min} to {max} ticks from now on")
         }
         Setting::Election(None) => "election timers are off from now on".to_owned(),
+        Setting::PreVote(on) => switched("pre-vote is", on),
+        Setting::CheckQuorum(true) => switched("check-quorum is", true),
+        Setting::CheckQuorum(false) => {
+            switched("check-quorum is", false) + ", unless leases need it"
+        }
+        Setting::Heartbeat(interval) => {
+            format!("the heartbeat interval is {} from now on", ticks(interval))
+        }
+        Setting::Backtrack(Backtrack::Term) => {
+            "after a rejection, a leader goes back by a whole term from now on".to_owned()
+        }
+        Setting::Backtrack(Backtrack::One) => {
+            "after a rejection, a leader goes back by one index from now on".to_owned()
+        }
+        Setting::Snapshot(Some(entries)) => {
+            format!("the snapshot interval is {} from now on", count(entries, "entry", "entries"))
+        }
+        Setting::Snapshot(None) => "servers take snapshots only on request from now on".to_owned(),
+        Setting::Lease(true) => switched("leases are", true) + ", and with them check-quorum",
+        Setting::Lease(false) => switched("leases are", false),
+        Setting::FollowerReads(on) => switched("reads at followers are", on),
     }
+}
+
+fn switched(subject: &str, is_on: bool) -> String {
+    format!("{subject} switched {}", if is_on { "on" } else { "off" })
 }

@@ -12,6 +12,7 @@ mod values;
 use super::action::{Cut, Damage, Heal, MessageFilter, Request};
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::node::event::EventKind;
+use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{RuleName, SaveNumber};
 pub use crate::raft::server::{Outcome, Refusal, RequestId, Retry, TransferFailure, UnknownReason};
 use crate::raft::transport::MessageNumber;
@@ -154,6 +155,20 @@ pub enum Setting {
     Election(Option<(u64, u64)>),
     /// How many requests the periodic client (the `load` statement) sends at once.
     Burst(u64),
+    /// Whether a server asks who would vote for it before it starts an election.
+    PreVote(bool),
+    /// Whether a leader that hears no majority steps down. Leases imply this, whatever its value.
+    CheckQuorum(bool),
+    /// Ticks between a leader's heartbeats; below the minimum election timeout.
+    Heartbeat(u64),
+    /// How far a leader goes back after a rejection.
+    Backtrack(Backtrack),
+    /// Entries between snapshots; with `None`, snapshots are taken only on request.
+    Snapshot(Option<u64>),
+    /// Whether a leader that holds a lease answers reads at once.
+    Lease(bool),
+    /// Whether followers and learners answer reads.
+    FollowerReads(bool),
 }
 
 /// One row of [`EVENTS`].

@@ -5,6 +5,7 @@ use crate::raft::command::Serial;
 use crate::raft::ids::NodeId;
 use crate::raft::node::MemberChange;
 use crate::raft::node::event::ChangeDenial;
+use crate::raft::node::settings::Backtrack;
 use crate::raft::text::{exact, for_json, hex_unless_text};
 use crate::sim::cluster::action::{Cut, Damage, Heal, Link, MessageFilter, Request};
 use serde::Serializer;
@@ -233,6 +234,15 @@ impl ToFields for Setting {
             Self::Election(Some((min, max))) => {
                 ("election", vec![("least", min.into()), ("most", max.into())])
             }
+            Self::PreVote(on) => ("prevote", vec![("on", on.into())]),
+            Self::CheckQuorum(on) => ("checkquorum", vec![("on", on.into())]),
+            Self::Heartbeat(ticks) => ("heartbeat", vec![("ticks", ticks.into())]),
+            Self::Backtrack(Backtrack::Term) => ("backtrack", vec![("by", "term".into())]),
+            Self::Backtrack(Backtrack::One) => ("backtrack", vec![("by", "one".into())]),
+            Self::Snapshot(None) => ("snapshot", Vec::new()),
+            Self::Snapshot(Some(entries)) => ("snapshot", vec![("entries", entries.into())]),
+            Self::Lease(on) => ("lease", vec![("on", on.into())]),
+            Self::FollowerReads(on) => ("followerreads", vec![("on", on.into())]),
         };
         [vec![("setting", name.into())], values].concat()
     }

@@ -8,6 +8,7 @@ use super::scope::Scope;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::{Behaviour, Role};
 use crate::raft::text::starts_with_words;
+use crate::sim::cluster::bounds::check_timers;
 use crate::sim::cluster::settings::Setup;
 use crate::sim::exam::GivenCommand;
 use crate::sim::play::log_literal::{EntryKind, EntryRun};
@@ -275,20 +276,11 @@ impl HeaderDraft {
 
     /// Checks that the heartbeat interval is below the election timeout.
     fn check_heartbeat(&self) -> Result<(), ParseError> {
-        let heartbeat = self.setup.node.heartbeat_ticks;
-        let Some((election_min, _)) = self.setup.node.election_ticks else {
-            return Ok(());
-        };
-        if heartbeat < election_min {
-            return Ok(());
-        }
+        let Err(error) = check_timers(&self.setup.node) else { return Ok(()) };
         let positions = &self.setting_positions;
         let setting_position = positions.get("heartbeat").or(positions.get("election"));
         let position = setting_position.copied().unwrap_or(SourcePosition::START);
-        let message = format!(
-            "the heartbeat interval ({heartbeat} ticks) must be shorter than the minimum election timeout ({election_min} ticks)"
-        );
-        Err(ParseError::custom(position, message))
+        Err(ParseError::custom(position, error.to_string()))
     }
 
     /// Checks the `preset` lines against each other, and puts the result into the setup.

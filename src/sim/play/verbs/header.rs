@@ -26,7 +26,7 @@ pub(super) const VERBS: &[Verb] = &[
         "Runs the servers as an earlier release did; every saved run names its own.",
         "behaviour 1", Form::Header(header::read_behaviour)),
     verb("set", &["set SETTING VALUE"],
-        "Changes a setting: election, delay, loss, duplicate, sync, noop and burst at any time, the others in the header.",
+        "Changes a setting: queue, batch, pipeline and inflight only in the header, the others at any time.",
         "set loss 20", Form::HeaderOrAction(header::read_set, syntax!(
             |setting: SETTING| Instruction::Act { action: Action::Set(setting), name: None }))),
     verb("preset", &["preset NODES [term=T] [vote=s1] [log=[..]] [commit=N] [role=ROLE]"],
