@@ -78,6 +78,9 @@ impl TraceWriter {
         lines: &mut Vec<Value>,
     ) {
         match event.fact {
+            // The judge does not check reads.
+            Fact::Sent { brief, .. } if type_name(brief.kind()).is_none() => {}
+            Fact::Delivered { kind, .. } if type_name(kind).is_none() => {}
             Fact::Sent { number, to, term, brief } => {
                 let message = SentMessage { id: number.0, from: node, term, summary: brief };
                 lines.extend(self.send_line(number, message, to, view));
@@ -170,7 +173,7 @@ impl TraceWriter {
         to: NodeId,
         view: ClusterView<'_>,
     ) -> Option<Value> {
-        let mut body = json!({"type": type_name(message.summary.kind())});
+        let mut body = json!({"type": type_name(message.summary.kind())?});
         if message.summary.kind().is_reply() {
             let decisions = self.decisions.entry(message.from).or_default();
             let position = decisions.iter().position(|(request, success)| {
@@ -279,12 +282,16 @@ fn fields(summary: MessageSummary) -> Vec<(&'static str, Value)> {
                 ("last_included_term", last.term.0.into()),
             ]
         }
-        Summary::SnapshotReply(_) | Summary::TimeoutNow => Vec::new(),
+        Summary::SnapshotReply(_)
+        | Summary::TimeoutNow
+        | Summary::ReadIndex(_)
+        | Summary::ReadIndexReply { .. } => Vec::new(),
     }
 }
 
-fn type_name(kind: MessageKind) -> &'static str {
-    match kind {
+/// `None` for the messages that are left out.
+fn type_name(kind: MessageKind) -> Option<&'static str> {
+    Some(match kind {
         MessageKind::Vote => "request_vote",
         MessageKind::VoteReply => "request_vote_reply",
         MessageKind::Append | MessageKind::Heartbeat => "append_entries",
@@ -294,7 +301,8 @@ fn type_name(kind: MessageKind) -> &'static str {
         MessageKind::PreVoteReply => "pre_vote_reply",
         MessageKind::Snapshot => "install_snapshot",
         MessageKind::SnapshotReply => "install_snapshot_reply",
-    }
+        MessageKind::ReadIndex | MessageKind::ReadIndexReply => return None,
+    })
 }
 
 fn name(node: NodeId) -> Value {

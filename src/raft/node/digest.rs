@@ -117,6 +117,8 @@ impl RaftNode {
             timer,
             forced_timeout,
             recent_peers,
+            promise,
+            follower_reads,
             saves,
         } = self;
         digest.write((log, grant_count, commit_index, applied_index, self.role()));
@@ -146,7 +148,15 @@ impl RaftNode {
             digest.write((has_asked.then_some(waiting_ticks), must_override_leader));
             digest.nodes(refusals.iter());
         }
-        if settings.prevote || settings.checks_quorum() {
+        if let Some(promise) = promise {
+            digest.write(promise.ago);
+            digest.nodes(promise.leader);
+        }
+        for read in follower_reads {
+            read.digest(digest);
+        }
+        // While clocks run, these features may be switched on.
+        if settings.prevote || settings.checks_quorum() || digest.clocks_run() {
             // With the clocks stopped, all that matters is whether the node hears from a leader.
             let leader_heard_ago = self
                 .hears_leader()
@@ -165,14 +175,28 @@ impl RaftNode {
     }
 
     fn digest_leadership(&self, leadership: &Leadership, digest: &mut Digest) {
-        let Leadership { progress, silent_ticks, transfer, reads, batch: _, election: _ } =
-            leadership;
+        let Leadership {
+            progress,
+            silent_ticks,
+            transfer,
+            has_handed_over,
+            reads,
+            batch: _,
+            election: _,
+        } = leadership;
         digest.each(progress.iter());
         digest.nodes(transfer.map(|transfer| transfer.to));
         if let Some(reads) = reads {
             digest.write((reads.round, reads.waiting.len()));
             for read in &reads.waiting {
-                digest.write(read.map(|started_read| started_read.round));
+                digest.write(read.start.map(|start| start.round));
+                if let Some(asker) = read.asker {
+                    digest.write((asker.request, read.start.map(|start| start.index)));
+                    digest.nodes([asker.server]);
+                }
+            }
+            if let Some(times) = &reads.times {
+                times.digest(digest);
             }
             digest.each(reads.answered.iter());
         }
@@ -190,16 +214,17 @@ impl RaftNode {
             }));
         }
         if clocks_run {
-            if self.rules.is_pipelining() {
+            if self.rules.is_pipelining() || self.settings.lease {
                 digest.write(silent_ticks);
-            } else {
+            }
+            if !self.rules.is_pipelining() {
                 digest.each(
                     progress
                         .iter()
                         .map(|(node, progress)| (node, progress.retries.ticks_since_send())),
                 );
             }
-            digest.write(transfer.map(|transfer| transfer.left));
+            digest.write((transfer.map(|transfer| transfer.left), has_handed_over));
             if self.settings.checks_quorum() {
                 let follower_silences = progress
                     .iter()

@@ -72,6 +72,7 @@ impl RaftNode {
             unreachable!("it has just become a follower");
         };
         *silent_ticks = 0;
+        self.make_promise(Some(leader));
         self.restart_timer_if_required(TimerCause::CurrentLeader, rng);
         if self.leader != Some(leader) {
             self.leader = Some(leader);

@@ -26,10 +26,12 @@ pub struct Leadership {
     pub(super) progress: NodeMap<Progress>,
     /// The votes that elected this leader.
     pub(super) election: Box<Tally>,
-    /// Ticks since the last heartbeats. Without pipelining, each follower has a timer of its own instead.
+    /// Ticks since the last heartbeats. Without pipelining or leases, each follower has a timer of its own instead.
     pub(super) silent_ticks: u64,
     pub(super) transfer: Option<Transfer>,
-    /// `None` until the first read.
+    /// Whether it has sent `TimeoutNow` in this term.
+    pub(super) has_handed_over: bool,
+    /// `None` until the first read, or the first round for a lease.
     pub(super) reads: Option<Box<Reads>>,
     pub(super) batch: BatchCache,
 }
@@ -102,6 +104,7 @@ impl RaftNode {
             election: Box::new(election),
             silent_ticks: 0,
             transfer: None,
+            has_handed_over: false,
             reads: None,
             batch: BatchCache::default(),
         });
@@ -182,6 +185,7 @@ impl RaftNode {
     pub(super) fn tick_leader(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
         if self.settings.checks_quorum() {
             self.check_quorum(rng, effects);
+            self.tick_lease();
         }
         // It may just have stepped down.
         let RoleState::Leader(leadership) = &self.state else {
@@ -210,11 +214,11 @@ impl RaftNode {
         let RoleState::Leader(leadership) = &mut self.state else {
             unreachable!("only a leader sends heartbeats");
         };
+        leadership.silent_ticks = 0;
         if self.rules.is_pipelining() {
-            leadership.silent_ticks = 0;
             // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
             // arbitrarily frequent.
-            if !self.members().learners.is_empty() && self.pending_read_round().is_none() {
+            if !self.members().learners.is_empty() && !self.has_started_read() {
                 self.count_heartbeat_to_learners();
             }
         }
@@ -233,7 +237,7 @@ impl RaftNode {
             return;
         }
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
-        let round = self.pending_read_round();
+        let round = self.round_for_heartbeats();
         for peer in peers.iter() {
             if self.needs_snapshot(peer) {
                 self.send_snapshot(peer, effects);

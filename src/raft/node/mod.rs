@@ -185,7 +185,8 @@
 //!
 //! Read `raft_node` first: the inputs and the changes of role, with `timer` for the election timer and `receiving` for
 //! the check of each message's term. Then `elections`, `follower`, `leader` with `progress`, and `committing`. Then
-//! the extensions: `transfer`, `prevote`, `check_quorum`, `read`, `membership`, `joint` and `snapshot`.
+//! the extensions: `transfer`, `prevote`, `check_quorum`, `read`, `promise`, `lease`, `follower_reads`, `membership`, `joint`
+//! and `snapshot`.
 //!
 //! Whatever Raft allows or forbids is decided in `rules`, one small function per rule, and every rule can be switched off
 //! to see what breaks. Whatever takes a majority is counted in a [`Tally`], and only `quorum` says whether that is enough.
@@ -207,15 +208,18 @@ pub mod elections;
 pub mod event;
 #[doc(hidden)]
 pub mod follower;
+mod follower_reads;
 mod joint;
 #[doc(hidden)]
 pub mod leader;
+mod lease;
 #[doc(hidden)]
 pub mod membership;
 #[doc(hidden)]
 pub mod prevote;
 #[doc(hidden)]
 pub mod progress;
+mod promise;
 mod quorum;
 #[doc(hidden)]
 pub mod raft_node;
@@ -246,10 +250,13 @@ pub(crate) use behaviour::Correction;
 pub use digest::{Clocks, Digest};
 pub use effects::{Effects, Outgoing, SaveNumber, SendAfter};
 pub use event::{Decision, Event};
+pub use follower_reads::ReadEnd;
+pub use lease::Lease;
 pub use membership::{ChangeKind, MemberChange};
 pub use progress::{CanSend, Progress};
+pub use promise::Promise;
 pub use raft_node::{ElectionTimer, NodeConfig, ProposeError, RaftNode};
-pub use read::ReadProof;
+pub use read::{ReadBasis, ReadProof};
 pub use role::Role;
 pub use rules::{RULES, Rule, RuleName, Rules};
 pub use settings::{Backtrack, NodeSettings};

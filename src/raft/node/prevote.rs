@@ -90,18 +90,14 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         let term = sender_term.next();
-        let facts = PrevoteFacts {
-            term,
-            current: self.hard_state.term,
-            heard: self.hears_leader(),
-            mine: self.log.last(),
-            theirs: request.last,
-        };
-        let (verdict, rule_off) = self.rules.judge(|rules| prevote::agree(rules, facts));
+        let (mine, theirs) = (self.log.last(), request.last);
+        let (verdict, rule_off) = self.rules.judge(|rules| {
+            let (heard, promise) = (self.hears_leader(), self.promise_under(rules));
+            let current = self.hard_state.term;
+            prevote::agree(rules, PrevoteFacts { term, current, heard, promise, mine, theirs })
+        });
         let event = match verdict {
-            Ok(()) => {
-                Event::PrevoteGranted { to: from, term, mine: facts.mine, theirs: facts.theirs }
-            }
+            Ok(()) => Event::PrevoteGranted { to: from, term, mine, theirs },
             Err(why) => Event::PrevoteDenied { to: from, term, why },
         };
         effects.emit_with(rule_off, event);
@@ -172,8 +168,8 @@ impl RaftNode {
         }
     }
 
-    /// Ignores a vote request, including its term, if the node hears a leader (`leader-stickiness`), and returns whether
-    /// it did. A leadership transfer uses a different message, which is never ignored.
+    /// Ignores a vote request, including its term, if the node hears a leader or has made a promise
+    /// (`leader-stickiness`), and returns whether it did. A leadership transfer uses a different message, which is never ignored.
     pub(super) fn try_ignore_vote_request(
         &self,
         envelope: &Envelope,
@@ -182,18 +178,18 @@ impl RaftNode {
         if !matches!(envelope.message, Message::RequestVote(_)) {
             return false;
         }
-        let Some(contact) = self.hears_leader() else {
-            return false;
-        };
-        let (is_ignored, rule_off) = self.rules.judge(prevote::ignores_requests);
-        if is_ignored {
-            effects.emit(Event::RequestIgnored {
-                from: envelope.from,
-                term: envelope.term,
-                heard: contact,
-            });
+        let Envelope { from, term, .. } = *envelope;
+        let (refusal, rule_off) = self.rules.judge(|rules| {
+            let event = match self.hears_leader() {
+                Some(heard) => Event::RequestIgnored { from, term, heard },
+                None => Event::PromiseKept { from, term, promise: self.promise_under(rules)? },
+            };
+            prevote::ignores_requests(rules).then_some(event)
+        });
+        if let Some(event) = refusal {
+            effects.emit(event);
         }
         effects.rule_off = rule_off;
-        is_ignored
+        refusal.is_some()
     }
 }

@@ -17,7 +17,9 @@
 use super::behaviour::Correction;
 use super::effects::{Effects, Outgoing, SaveNumber, SendAfter};
 use super::event::{CampaignCause, ChangeDenial, Event, StepDown};
+use super::follower_reads::FollowerRead;
 use super::membership::Membership;
+use super::promise::Promise;
 use super::recent_peers::RecentPeers;
 use super::role::{Role, RoleState};
 use super::rules::elections::{self, TimerCause};
@@ -63,6 +65,9 @@ pub struct RaftNode {
     /// A fixed election timeout in ticks, instead of a random one.
     pub(super) forced_timeout: Option<u64>,
     pub(super) recent_peers: RecentPeers,
+    pub(super) promise: Option<Promise>,
+    /// The reads that wait at this follower, oldest first.
+    pub(super) follower_reads: Vec<FollowerRead>,
     pub(super) saves: Saves,
 }
 
@@ -146,9 +151,12 @@ impl RaftNode {
             timer: None,
             forced_timeout,
             recent_peers: RecentPeers::default(),
+            promise: None,
+            follower_reads: Vec::new(),
             saves,
         };
         node.reset_timer(rng);
+        node.make_promise(None);
         node
     }
 
@@ -167,7 +175,7 @@ impl RaftNode {
             RoleState::Candidate(candidacy) if candidacy.will_ask(self.rules) => false,
             _ => self.timer.is_none_or(|timer| timer.left > 1),
         };
-        if !is_nothing_due || self.had_rule_off {
+        if !is_nothing_due || self.had_rule_off || !self.follower_reads.is_empty() {
             return false;
         }
         self.count_tick();
@@ -178,6 +186,7 @@ impl RaftNode {
     #[inline(always)]
     fn count_tick(&mut self) {
         self.recent_peers.tick(self.settings.election_ticks_min());
+        self.tick_promise();
         match &mut self.state {
             RoleState::Leader(leadership) => {
                 leadership.silent_ticks += 1;
@@ -195,6 +204,7 @@ impl RaftNode {
     /// One tick of the node's own clock.
     pub fn tick(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
         self.count_tick();
+        self.tick_follower_reads();
         if self.is_leading() {
             self.tick_leader(rng, effects);
         } else if let Some(timer) = self.timer
@@ -252,7 +262,11 @@ impl RaftNode {
         if settings.checks_quorum() && !self.settings.checks_quorum() {
             self.forget_silence();
         }
+        if has_new_timeouts || settings.lease != self.settings.lease {
+            self.forget_round_times();
+        }
         self.settings = settings;
+        self.end_promise_if_over();
         if has_new_timeouts && !self.is_leading() {
             self.reset_timer(rng);
         }

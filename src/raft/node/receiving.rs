@@ -3,10 +3,11 @@
 use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{
-    AckIgnoreReason, Event, Implausible, PrevoteIgnoreReason, StepDown, VoteIgnoreReason,
+    AckIgnoreReason, Event, Implausible, PrevoteIgnoreReason, ReadIndexDenial, StepDown,
+    VoteIgnoreReason,
 };
 use super::raft_node::RaftNode;
-use super::read;
+use super::read::{self, Asker};
 use super::rules::elections::{self, TermCheckKind, TermVerdict, TimerCause};
 use super::rules::membership;
 use crate::raft::ids::{INDEX_MAX, Index, NODES_MAX, TERM_LEAP_MAX, Term};
@@ -111,6 +112,12 @@ impl RaftNode {
             Message::InstallSnapshotReply { match_index } => {
                 self.on_install_reply(from, *match_index, effects);
             }
+            Message::ReadIndex { request } => {
+                self.on_read_index(Asker { server: from, request: *request }, effects);
+            }
+            Message::ReadIndexReply { request, grant } => {
+                self.on_read_index_reply(from, *request, *grant, effects);
+            }
         }
     }
 
@@ -136,6 +143,13 @@ impl RaftNode {
                 Self::ignore_append_reply(from, term, AckIgnoreReason::OldTerm, effects);
             }
             Message::TimeoutNow => self.refuse_stale_transfer(from, term, effects),
+            Message::ReadIndex { request } => {
+                let why = ReadIndexDenial::StaleTerm { mine: self.hard_state.term, theirs: term };
+                self.refuse_read_index(Asker { server: from, request: *request }, why, effects);
+            }
+            Message::ReadIndexReply { request, .. } => {
+                effects.emit(Event::ReadIndexIgnored { from, request: *request });
+            }
             Message::PreVote(_) | Message::PreVoteReply(_) => {
                 unreachable!("`check_term` finds no term too old for a pre-vote");
             }
@@ -265,9 +279,11 @@ fn has_ordered_terms(append: &AppendEntries, leader_term: Term) -> bool {
 
 fn term_check_kind(message: &Message) -> TermCheckKind {
     match message {
-        Message::RequestVote(_) | Message::RequestVoteInTransfer(_) | Message::TimeoutNow => {
-            TermCheckKind::VoteRequest
-        }
+        Message::RequestVote(_)
+        | Message::RequestVoteInTransfer(_)
+        | Message::TimeoutNow
+        | Message::ReadIndex { .. }
+        | Message::ReadIndexReply { .. } => TermCheckKind::VoteRequest,
         Message::RequestVoteReply(_) => TermCheckKind::VoteReply,
         Message::AppendEntries(_)
         | Message::RoundHeartbeat { .. }

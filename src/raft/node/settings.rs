@@ -66,6 +66,12 @@ impl NodeSettings {
         self.election_ticks.map_or(2 * ELECTION_TICKS_WITHOUT_TIMER, |(_, max)| max)
     }
 
+    /// How long a lease lasts: four fifths of the minimum election timeout, rounded down.
+    pub fn lease_ticks(&self) -> u64 {
+        let timeout = self.election_ticks_min();
+        timeout - timeout.div_ceil(5)
+    }
+
     /// Whether check-quorum is in force. Leases need it, whatever [`Self::checkquorum`] says.
     pub fn checks_quorum(&self) -> bool {
         self.checkquorum || self.lease

@@ -86,11 +86,11 @@ impl RaftNode {
         self.timer
     }
 
-    /// Ticks since the last heartbeats; `None` if the node is not the leader. Without pipelining, each follower has its
-    /// own timer, and this returns the maximum.
+    /// Ticks since the last heartbeats; `None` if the node is not the leader. Without pipelining or leases, each
+    /// follower has its own timer, and this returns the maximum.
     pub fn ticks_since_heartbeat(&self) -> Option<u64> {
         match &self.state {
-            RoleState::Leader(leadership) if self.rules.is_pipelining() => {
+            RoleState::Leader(leadership) if self.rules.is_pipelining() || self.settings.lease => {
                 Some(leadership.silent_ticks)
             }
             RoleState::Leader(leadership) => leadership

@@ -95,6 +95,9 @@ impl RaftNode {
                 Event::HandedOver { to, matched: self.match_index_of(to), last },
             );
             self.send(to, Message::TimeoutNow, WaitsFor::Nothing, effects);
+            if let RoleState::Leader(leadership) = &mut self.state {
+                leadership.has_handed_over = true;
+            }
         }
     }
 

@@ -7,6 +7,7 @@
 use super::effects::Effects;
 use super::event::Event;
 use super::raft_node::{RaftNode, WaitsFor};
+use super::role::RoleState;
 use super::rules::{elections, replication};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::transport::Message;
@@ -21,21 +22,48 @@ impl RaftNode {
                 due.insert(peer);
             }
         }
-        if !due.is_empty() {
+        if self.settings.lease {
+            self.retry_and_renew_lease(due, effects);
+        } else if !due.is_empty() {
             self.retry_or_send_heartbeats(due, effects);
+        }
+    }
+
+    /// With leases on, heartbeats have a timer of their own, because appends carry no round and would crowd them out.
+    fn retry_and_renew_lease(&mut self, due: NodeSet, effects: &mut Effects) {
+        for peer in due.iter() {
+            if !self.send_unacknowledged(peer, effects) {
+                self.member_progress_mut(peer).retries.record_send();
+            }
+        }
+        let RoleState::Leader(leadership) = &mut self.state else {
+            unreachable!("only a leader sends heartbeats");
+        };
+        let interval = self.settings.heartbeat_ticks;
+        if !elections::heartbeat_due(self.rules, leadership.silent_ticks, interval) {
+            return;
+        }
+        leadership.silent_ticks = 0;
+        effects.emit(Event::Heartbeat { term: self.hard_state.term });
+        if !self.has_started_read() {
+            self.count_heartbeat_to_learners();
+        }
+        let round = self.round_for_heartbeats();
+        for peer in self.peers().iter() {
+            self.send_heartbeat(peer, round, effects);
         }
     }
 
     /// Sends each of `peers` its unacknowledged entries or snapshot, or a heartbeat if there are none.
     pub(super) fn retry_or_send_heartbeats(&mut self, peers: NodeSet, effects: &mut Effects) {
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
-        let round = self.pending_read_round();
+        let round = self.round_for_heartbeats();
         for peer in peers.iter() {
-            if round.is_none() && self.members().learners.contains(peer) {
+            if !self.has_started_read() && self.members().learners.contains(peer) {
                 self.member_progress_mut(peer).count_idle_heartbeat();
             }
             let has_sent = self.send_unacknowledged(peer, effects);
-            // A pending read needs a heartbeat as well, because only heartbeats carry the read round.
+            // Only heartbeats carry a round, so one is needed as well.
             if !has_sent || round.is_some() {
                 self.member_progress_mut(peer).retries.record_send();
                 self.send_heartbeat(peer, round, effects);

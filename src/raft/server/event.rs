@@ -1,22 +1,12 @@
 //! Outcomes of client requests.
 
 use crate::raft::command::{Reply, Serial};
+pub use crate::raft::ids::RequestId;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::event::ChangeDenial;
 use crate::raft::node::{ProposeError, ReadProof};
-use serde::Serialize;
-use std::fmt;
 use std::sync::Arc;
-
-/// The number of a client's request within a run, from 1. Written `r3`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
-pub struct RequestId(pub u64);
-
-impl fmt::Display for RequestId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "r{}", self.0)
-    }
-}
+use strum::IntoStaticStr;
 
 /// The answer to a client's request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -88,15 +78,24 @@ pub enum Refusal {
     NoVote(NodeId),
     /// The membership change is invalid, or not possible yet.
     Members(ChangeDenial),
+    /// A follower got no read index: this server refused it, or no leader is known.
+    NoReadIndex(Option<NodeId>),
 }
 
 /// Why a client cannot be told whether its request will take effect.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]
 pub enum UnknownReason {
     /// The node that took the request stopped leading.
     StoppedLeading,
     Crashed,
+    /// The follower that took the read began to seek votes.
+    Campaigned,
+    /// The follower that took the read entered a higher term.
+    TermChanged,
+    /// The follower that took the read waited for the longest election timeout.
+    TimedOut,
 }
 
 /// Why a server cannot confirm a leadership transfer.

@@ -1,13 +1,15 @@
 //! Client requests: commands, reads, membership changes and transfers, and when each is answered.
 
-use super::event::{Outcome, RequestId, TransferFailure, UnknownReason};
+use super::event::{Outcome, Refusal, RequestId, TransferFailure, UnknownReason};
 use super::host::Host;
 use super::server::{Server, WaitingRequest};
 use crate::raft::command::{Command, Serial};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{LogPosition, wire};
 use crate::raft::node::rules::commit::{self, AnswerTime};
-use crate::raft::node::{Effects, MemberChange, ProposeError, RaftNode, ReadProof, RuleName};
+use crate::raft::node::{
+    Effects, MemberChange, ProposeError, RaftNode, ReadEnd, ReadProof, Role, RuleName,
+};
 use std::sync::Arc;
 
 impl Server {
@@ -167,7 +169,9 @@ impl Server {
         result
     }
 
-    /// Handles a `ReadIndex` read. It is answered once the node has confirmed that it still leads.
+    /// Handles a `ReadIndex` read. A leader answers by its lease, or once it has confirmed that it still leads. With
+    /// follower reads on, any other server asks its leader, and `request` must be as
+    /// [`RaftNode::read_at_follower`] requires.
     pub fn read<H: Host>(
         &mut self,
         request: RequestId,
@@ -181,11 +185,23 @@ impl Server {
             host.answer(request, self.peek(key, None), rule_off);
             return Ok(());
         }
-        match self.node.read(effects) {
+        if let Some((proof, rule_off)) = self.node.read_by_lease() {
+            host.answer(request, self.peek(key, Some(proof)), rule_off);
+            return Ok(());
+        }
+        match self.start_read(request, effects) {
             Ok(()) => self.reads.push((request, Arc::clone(key))),
-            Err(error) => host.answer(request, Outcome::Refused(error.into()), None),
+            Err(refusal) => host.answer(request, Outcome::Refused(refusal), None),
         }
         self.carry_out(effects, host)
+    }
+
+    fn start_read(&mut self, request: RequestId, effects: &mut Effects) -> Result<(), Refusal> {
+        if self.node.role() == Role::Leader || !self.node.settings().follower_reads {
+            return Ok(self.node.read(effects)?);
+        }
+        let has_asked = self.node.read_at_follower(request, effects);
+        if has_asked { Ok(()) } else { Err(Refusal::NoReadIndex(None)) }
     }
 
     /// Whether a read may be answered from the store at once. If so, also returns the disabled rule that normally
@@ -203,12 +219,32 @@ impl Server {
 
     /// Answers the confirmed reads. Everything that was committed when they began has been applied by now.
     pub(super) fn answer_reads(&mut self, host: &mut impl Host) {
+        for (request, end) in self.node.take_ended_reads() {
+            self.answer_follower_read(request, end, host);
+        }
         while !self.reads.is_empty()
             && let Some(proof) = self.node.take_read_proof()
         {
             let (request, key) = self.reads.remove(0);
             host.answer(request, self.peek(&key, Some(proof)), None);
         }
+    }
+
+    fn answer_follower_read(&mut self, request: RequestId, end: ReadEnd, host: &mut impl Host) {
+        let Some(position) = self.reads.iter().position(|(waiting, _)| *waiting == request) else {
+            return;
+        };
+        let (_, key) = self.reads.remove(position);
+        let (outcome, rule_off) = match end {
+            ReadEnd::Proved(proof, rule_off) => (self.peek(&key, Some(proof)), rule_off),
+            ReadEnd::Refused(leader) => {
+                (Outcome::Refused(Refusal::NoReadIndex(Some(leader))), None)
+            }
+            ReadEnd::Campaigned => (Outcome::Unknown(UnknownReason::Campaigned), None),
+            ReadEnd::TermChanged => (Outcome::Unknown(UnknownReason::TermChanged), None),
+            ReadEnd::TimedOut => (Outcome::Unknown(UnknownReason::TimedOut), None),
+        };
+        host.answer(request, outcome, rule_off);
     }
 
     /// Handles a leadership transfer. It is answered once this server knows the next leader, or has waited an election
@@ -239,6 +275,12 @@ impl Server {
             }
             keeps_waiting
         });
+    }
+
+    /// Whether a request must be answered although the last tick had no effects.
+    #[cfg(feature = "sim")]
+    pub(crate) fn has_overdue_request(&self) -> bool {
+        self.has_overdue_transfer() || self.node.has_ended_read()
     }
 
     /// Whether a transfer request has timed out while this server knows of no leader.

@@ -2,10 +2,11 @@
 //!
 //! [`super::wire`] encodes them. "§" cites the paper, and "diss." Ongaro's dissertation.
 
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, RequestId, Term};
 use crate::raft::log::{Entries, LogPosition};
 use crate::raft::snapshot::Snapshot;
 use serde::Serialize;
+use std::num::NonZeroU64;
 use std::sync::Arc;
 
 /// A message with its sender, its receiver and the term that every message carries (§5.1).
@@ -54,6 +55,24 @@ pub enum Message {
         /// The snapshot's last index; 0 in a reply to a leader from a lower term.
         match_index: Index,
     },
+    /// A follower asks its leader how far it must have applied the log to answer a client's read (diss. 6.4).
+    ReadIndex {
+        request: RequestId,
+    },
+    ReadIndexReply {
+        request: RequestId,
+        /// `None` for a refusal.
+        grant: Option<ReadGrant>,
+    },
+}
+
+/// A leader's answer to [`Message::ReadIndex`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ReadGrant {
+    /// The leader's commit index, at some time after the request arrived.
+    pub index: Index,
+    /// The round of heartbeats that confirmed it, or on which the leader's lease rests.
+    pub round: NonZeroU64,
 }
 
 /// A candidate asks for a vote (§5.2, §5.4.1).
@@ -147,11 +166,15 @@ pub enum MessageKind {
     Snapshot,
     /// [`Message::InstallSnapshotReply`]
     SnapshotReply,
+    /// [`Message::ReadIndex`]
+    ReadIndex,
+    /// [`Message::ReadIndexReply`]
+    ReadIndexReply,
 }
 
 impl MessageKind {
     /// Every kind, with the word for it in plays, traces and on the screen.
-    pub const ALL: [(Self, &'static str); 10] = [
+    pub const ALL: [(Self, &'static str); 12] = [
         (Self::Vote, "vote"),
         (Self::VoteReply, "vote-reply"),
         (Self::Append, "append"),
@@ -162,6 +185,8 @@ impl MessageKind {
         (Self::PreVoteReply, "prevote-reply"),
         (Self::Snapshot, "snapshot"),
         (Self::SnapshotReply, "snapshot-reply"),
+        (Self::ReadIndex, "read-index"),
+        (Self::ReadIndexReply, "read-index-reply"),
     ];
 
     pub fn word(self) -> &'static str {
@@ -175,6 +200,7 @@ impl MessageKind {
             Self::TimeoutNow => "TimeoutNow".to_owned(),
             Self::PreVote => "pre-vote request".to_owned(),
             Self::PreVoteReply => "pre-vote reply".to_owned(),
+            Self::ReadIndex => "read index request".to_owned(),
             _ => self.word().replace('-', " "),
         }
     }
@@ -188,7 +214,11 @@ impl MessageKind {
     pub(crate) fn is_reply(self) -> bool {
         matches!(
             self,
-            Self::VoteReply | Self::AppendReply | Self::PreVoteReply | Self::SnapshotReply
+            Self::VoteReply
+                | Self::AppendReply
+                | Self::PreVoteReply
+                | Self::SnapshotReply
+                | Self::ReadIndexReply
         )
     }
 }
@@ -207,6 +237,8 @@ impl Message {
             Self::PreVoteReply(_) => MessageKind::PreVoteReply,
             Self::InstallSnapshot(_) => MessageKind::Snapshot,
             Self::InstallSnapshotReply { .. } => MessageKind::SnapshotReply,
+            Self::ReadIndex { .. } => MessageKind::ReadIndex,
+            Self::ReadIndexReply { .. } => MessageKind::ReadIndexReply,
         }
     }
 }

@@ -12,7 +12,7 @@ pub mod wire;
 pub use memory::{InFlight, MemTransport, MessageNumber};
 pub use message::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Envelope, Message, MessageKind, PreVote,
-    PreVoteReply, RequestVote, RequestVoteReply,
+    PreVoteReply, ReadGrant, RequestVote, RequestVoteReply,
 };
 
 /// Carries messages between servers. It may lose, delay, duplicate and reorder them, but never invents or changes one.

@@ -20,15 +20,16 @@
 
 use super::message::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Envelope, Message, PreVote, PreVoteReply,
-    RequestVote, RequestVoteReply,
+    ReadGrant, RequestVote, RequestVoteReply,
 };
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, RequestId, Term};
 use crate::raft::log::codec::{
     DecodeError, DecodeKind, FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, Reader, Writer, error_at,
 };
 use crate::raft::log::wire::{PLACE_BYTES, WalRecord, decode_record, put_record};
 use crate::raft::log::{Entries, LogPosition};
 use crate::raft::snapshot::Snapshot;
+use std::num::NonZeroU64;
 use std::sync::Arc;
 
 const REQUEST_VOTE: u8 = 1;
@@ -43,6 +44,8 @@ const PRE_VOTE_REPLY: u8 = 9;
 const ROUND_HEARTBEAT: u8 = 10;
 const ROUND_REPLY: u8 = 11;
 const REQUEST_VOTE_IN_TRANSFER: u8 = 12;
+const READ_INDEX: u8 = 13;
+const READ_INDEX_REPLY: u8 = 14;
 
 // The byte in an append reply that says which outcome follows.
 const ACCEPTED: u8 = 1;
@@ -132,6 +135,8 @@ pub fn decode(bytes: &[u8]) -> Result<Envelope, DecodeError> {
         INSTALL_SNAPSHOT_REPLY => {
             Message::InstallSnapshotReply { match_index: Index(reader.u64()?) }
         }
+        READ_INDEX => Message::ReadIndex { request: RequestId(reader.u64()?) },
+        READ_INDEX_REPLY => read_index_reply(&mut reader)?,
         _ => return Err(error_at(DecodeKind::UnknownKind(kind), kind_offset)),
     };
     reader.finish()?;
@@ -152,6 +157,8 @@ fn kind_byte(message: &Message) -> u8 {
         Message::RoundReply { .. } => ROUND_REPLY,
         Message::InstallSnapshot(_) => INSTALL_SNAPSHOT,
         Message::InstallSnapshotReply { .. } => INSTALL_SNAPSHOT_REPLY,
+        Message::ReadIndex { .. } => READ_INDEX,
+        Message::ReadIndexReply { .. } => READ_INDEX_REPLY,
     }
 }
 
@@ -191,7 +198,25 @@ fn put_body(out: &mut Writer<'_>, message: &Message) {
             out.sized(&bytes);
         }
         Message::InstallSnapshotReply { match_index } => out.u64(match_index.0),
+        Message::ReadIndex { request } => out.u64(request.0),
+        Message::ReadIndexReply { request, grant } => {
+            out.u64(request.0);
+            out.u64(grant.map_or(0, |grant| grant.round.get()));
+            if let Some(grant) = grant {
+                out.u64(grant.index.0);
+            }
+        }
     }
+}
+
+/// Round 0 stands for a refusal, which has no index.
+fn read_index_reply(reader: &mut Reader<'_>) -> Result<Message, DecodeError> {
+    let request = RequestId(reader.u64()?);
+    let grant = match NonZeroU64::new(reader.u64()?) {
+        Some(round) => Some(ReadGrant { index: Index(reader.u64()?), round }),
+        None => None,
+    };
+    Ok(Message::ReadIndexReply { request, grant })
 }
 
 fn put_append(out: &mut Writer<'_>, append: &AppendEntries) {

@@ -4,6 +4,9 @@ use super::{Simulation, StatementOutcome};
 use crate::session::parts::finding::{PathSearch, parse_search};
 use crate::sim::search::Moves;
 
+const NO_SEARCH_WITH_LEASES: &str =
+    "`find` stops all clocks, so a lease would never run out: `set lease off` first";
+
 impl Simulation {
     /// Starts a search for the condition in `line`. Visits at most `states` states, unless the line ends in `max N`.
     /// The error is a message for the user.
@@ -11,6 +14,9 @@ impl Simulation {
     pub fn find(&mut self, line: &str, states: usize) -> Result<(), String> {
         let (condition, budget) =
             parse_search(line, states, self.view(), &self.setup, &self.names)?;
+        if self.view().setup().node.lease {
+            return Err(NO_SEARCH_WITH_LEASES.to_owned());
+        }
         self.player.end_auto_ticks();
         let run = self.outlook().trial_copy();
         let bytes_max = self.history.bytes_max();

@@ -12,6 +12,7 @@ use super::clients::ClientLedger;
 use super::committed_log::CommittedLog;
 use super::disks::{Corruption, DiskImage, DiskModel};
 use super::invariants::Invariant;
+use super::leases::LeaseLedger;
 use super::logs::END_OF_LOG;
 use super::node_model::{KnownHashes, NodeModel, last_common_index};
 use super::violation::ViolationKind;
@@ -34,6 +35,8 @@ pub struct Checker {
     pub(super) committed_log: CommittedLog,
     pub(super) ballots: Ballots,
     pub(super) clients: ClientLedger,
+    /// `None` until leases are on.
+    pub(super) leases: Option<Arc<LeaseLedger>>,
     /// The hashes of recent snapshots, by their last index.
     pub(super) snapshot_hashes: Arc<BTreeMap<Index, u64>>,
     /// Nodes that have applied entries beyond the end of the committed log.
@@ -73,6 +76,7 @@ impl Checker {
             committed_log,
             ballots: Ballots::default(),
             clients: ClientLedger::default(),
+            leases: None,
             snapshot_hashes: Arc::default(),
             applied_ahead: NodeSet::EMPTY,
             unobserved_commit: None,
@@ -360,11 +364,22 @@ impl Checker {
 
     fn observe_protocol(&mut self, cx: EventContext<'_>, event: &Event) {
         match *event {
-            Event::Campaign { term, .. } | Event::TermAdopted { to: term, .. } => {
+            Event::Campaign { term, why, .. } => {
                 self.on_term_entered(cx, term);
+                self.on_campaign(cx, why);
+            }
+            Event::Precampaign { why, .. } => self.on_precampaign(cx, why),
+            Event::TermAdopted { to: term, .. } => self.on_term_entered(cx, term),
+            Event::ReadIndexSent {
+                request, index, round, answered, lease_age: Some(_), ..
+            } => {
+                self.on_lease_grant(cx, request, index, (round, answered));
             }
             Event::VoteCounted { from, term, .. } => self.on_vote_counted(cx, from, term),
-            Event::Leader { term, votes, .. } => self.on_elected(cx, term, votes),
+            Event::Leader { term, votes, .. } => {
+                self.on_elected(cx, term, votes);
+                self.forget_rounds(cx.node);
+            }
             Event::Follows { leader, term } => self.on_follows(cx, leader, term),
             Event::SteppedDown { .. } => self.nodes[cx.node].led_term = None,
             Event::Appended { first, last, .. } => self.on_appended(cx, first, last),

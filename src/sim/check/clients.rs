@@ -7,10 +7,11 @@
 use super::checker::{Checker, EventContext};
 use super::commits::command_of;
 use super::invariants::Invariant;
-use super::violation::describe_log;
+use super::violation::{ViolationKind, describe_log};
 use crate::raft::ids::Index;
 use crate::raft::log::wire::serial_of;
 use crate::raft::log::{LogPosition, RaftLog};
+use crate::raft::node::ReadProof;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Cause, Outcome, Refusal, RequestId};
@@ -26,7 +27,7 @@ pub(super) struct ClientLedger {
     /// The pending requests, oldest first.
     open_requests: VecDeque<OpenRequest>,
     /// The highest index whose state any answer has revealed to a client.
-    last_seen: Index,
+    pub(super) last_seen: Index,
     /// The highest index that has been acknowledged to a client.
     pub(super) last_acknowledged: Index,
     /// A direct-mapped cache of the indexes of recently answered entries: see [`answer_slot`].
@@ -184,7 +185,9 @@ impl Checker {
                     self.report(cx, Invariant::AcknowledgedKept, problem);
                 }
             }
-            Outcome::Seen { .. } => self.check_local_read(cx, request, open_request.seen_before),
+            Outcome::Seen { proof, .. } => {
+                self.check_local_read(cx, request, open_request.seen_before, *proof);
+            }
             Outcome::Ok | Outcome::Value(_) | Outcome::Absent | Outcome::Repeated(_) => {
                 if let Some((position, hash)) = open_request.entry {
                     self.check_answer_from_log(
@@ -198,7 +201,7 @@ impl Checker {
                         self.check_read_value(cx, request, position.index, &key, outcome);
                     }
                 } else if open_request.read_key.is_some() {
-                    self.check_local_read(cx, request, open_request.seen_before);
+                    self.check_local_read(cx, request, open_request.seen_before, None);
                 } else if self.nodes[cx.node].has_unobserved_entries {
                     // The server appended and crashed in the same step, so the entry may exist although the checker
                     // never saw it.
@@ -269,7 +272,13 @@ impl Checker {
     }
 
     /// Checks a read that was answered from the store, without a log entry. It reflects the server's applied index.
-    fn check_local_read(&mut self, cx: EventContext<'_>, request: RequestId, seen_before: Index) {
+    fn check_local_read(
+        &mut self,
+        cx: EventContext<'_>,
+        request: RequestId,
+        seen_before: Index,
+        proof: Option<ReadProof>,
+    ) {
         let Some(node) = self.nodes.get(cx.node) else {
             return;
         };
@@ -279,7 +288,13 @@ impl Checker {
             let problem = format!(
                 "answers {request} as of {state}, but another client had already seen #{seen_before}"
             );
-            self.report(cx, Invariant::Linearizable, problem);
+            let faults = proof.map_or_else(Vec::new, |proof| self.lease_faults(cx, request, proof));
+            self.report_kind(
+                cx,
+                Invariant::Linearizable,
+                ViolationKind::StaleRead(faults),
+                problem,
+            );
         }
         self.clients.last_seen = self.clients.last_seen.max(applied);
     }

@@ -72,6 +72,7 @@ impl Checker {
             | MessageSummary::SnapshotReply(match_index) => {
                 self.check_acknowledgement(cx, term, match_index);
             }
+            MessageSummary::RoundHeartbeat { round, .. } => self.on_round_sent(cx, round),
             _ => {}
         }
     }

@@ -21,6 +21,7 @@ mod committed_log;
 mod disks;
 mod elections;
 mod invariants;
+mod leases;
 mod logs;
 mod majorities;
 mod node_model;

@@ -1,8 +1,10 @@
 //! Violations of invariants, and the sentences that describe them.
 
 use super::invariants::Invariant;
+use super::leases::LeaseFault;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::node::Rules;
+use crate::raft::text::join_with;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::settings::StartDoubt;
 use std::fmt;
@@ -29,10 +31,12 @@ pub struct Violation {
 }
 
 /// Distinguishes violations of one invariant that need different wording.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum ViolationKind {
     /// A server leads without the votes of a majority. The sentence says how many it needs.
     TooFewVotes,
+    /// A read from a store is outdated. If it relied on a lease, these faults broke that.
+    StaleRead(Vec<LeaseFault>),
     Other,
 }
 
@@ -83,6 +87,10 @@ impl Violation {
         if !rotted.is_empty() {
             clauses.push(format!("after synced data on {} was damaged", rotted.listed()));
         }
+        if !self.lease_faults().is_empty() {
+            let faults = join_with("and", self.lease_faults());
+            clauses.push(format!("because a lease trusts clocks, but {faults}"));
+        }
         clauses.extend(self.start_doubt.map(|doubt| {
             let fault = match doubt {
                 StartDoubt::Impossible => "cannot occur in Raft",
@@ -91,6 +99,14 @@ impl Violation {
             format!("and the starting state may be the cause, because it {fault}")
         }));
         if clauses.is_empty() { "with all rules on".to_owned() } else { clauses.join(", ") }
+    }
+
+    /// What the user did to the clocks, if this is a stale read by lease.
+    pub(crate) fn lease_faults(&self) -> &[LeaseFault] {
+        match &self.kind {
+            ViolationKind::StaleRead(faults) => faults,
+            ViolationKind::TooFewVotes | ViolationKind::Other => &[],
+        }
     }
 
     /// `while majority is off`; `None` if no rule was off.

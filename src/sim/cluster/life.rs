@@ -174,7 +174,10 @@ impl SimMember {
             rules: rules.with_behaviour(self.behaviour),
             forced_timeout: self.forced_timeout,
         };
-        let server = Server::start(node_config, recovered, &mut self.rng);
+        let mut server = Server::start(node_config, recovered, &mut self.rng);
+        if self.life == 1 {
+            server.node.presume_first_start();
+        }
         self.process = Process::Up(Running::new(server));
     }
 

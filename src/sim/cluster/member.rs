@@ -4,6 +4,7 @@
 //! Crashes and restarts are in [`super::life`]. Members communicate only through the network.
 
 use super::action::Request;
+use super::clock_faults::ClockFaults;
 use super::event::{ArmedCrash, Cause, Fact, Outcome, Refusal, RequestId};
 use super::network::Network;
 use super::removals::Removals;
@@ -46,6 +47,7 @@ pub(super) struct SimMember {
     pub(super) local_ticks: u64,
     /// The first and the last tick at which its clock was seen out of step with the global one, kept for display.
     pub(super) drift: Option<(Tick, Tick)>,
+    pub(super) clock_faults: ClockFaults,
     /// Whether the disk syncs at all.
     pub(super) syncs: bool,
     pub(super) armed_crash: Option<ArmedCrash>,
@@ -207,6 +209,7 @@ impl SimMember {
             clock: LocalClock::new(),
             local_ticks: 0,
             drift: None,
+            clock_faults: ClockFaults::default(),
             syncs: true,
             armed_crash: None,
             removals: None,
@@ -335,7 +338,7 @@ impl SimMember {
             !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
         let has_acted = has_effects == Some(true)
-            || self.running().is_some_and(|running| running.server.has_overdue_transfer());
+            || self.running().is_some_and(|running| running.server.has_overdue_request());
         if has_acted {
             self.carry_out(env, effects);
         } else {

@@ -8,6 +8,7 @@
 pub mod action;
 #[doc(hidden)]
 pub mod bounds;
+mod clock_faults;
 #[allow(clippy::module_inception, reason = "the file is named by what it holds")]
 #[doc(hidden)]
 pub mod cluster;
@@ -40,6 +41,7 @@ pub mod view;
 
 pub use action::Action;
 pub use bounds::{OutOfBounds, SlowHeartbeat};
+pub(crate) use clock_faults::ClockFault;
 pub use cluster::{Cluster, EventBuffer};
 pub use event::{
     ArmedCrash, Cause, ClusterEvent, CrashKind, EVENTS, EventId, EventRow, Fact, Loss,

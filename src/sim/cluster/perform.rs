@@ -304,6 +304,7 @@ impl SimMember {
         effects: &mut Effects,
     ) -> Result<StepOutcome, StepError> {
         let was_drifting = self.is_drifting();
+        self.record_clock_faults(matches!(action, NodeAction::Tick(_)), env.recorder.next_id());
         match action {
             NodeAction::Tick(ticks) => {
                 for _ in 0..*ticks {

@@ -247,6 +247,7 @@ impl SimMember {
             clock,
             local_ticks: _,
             drift: _,
+            clock_faults: _,
             syncs,
             armed_crash,
             digest: _,

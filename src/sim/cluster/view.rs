@@ -3,6 +3,7 @@
 //! A node that is down shows what its disk holds; its volatile state reads as initial values.
 
 use super::action::MessageFilter;
+use super::clock_faults::ClockFault;
 use super::cluster::Cluster;
 use super::event::{ArmedCrash, EventId, RequestId};
 use super::member::{Process, Running, SimMember};
@@ -15,6 +16,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::wire::members_of;
 use crate::raft::log::{Config, Entry, HardState, Members, RaftLog};
 use crate::raft::node::event::JointStep;
+use crate::raft::node::event::ReadHold;
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, MemberChange, RaftNode, Role, Rules};
 use crate::raft::snapshot::Snapshot;
@@ -428,6 +430,11 @@ impl<'a> NodeView<'a> {
         self.member.local_ticks
     }
 
+    /// Whether its clock had this fault at any time after the event `start`.
+    pub(crate) fn has_had_clock_fault(self, fault: ClockFault, start: EventId) -> bool {
+        self.member.has_had_clock_fault(fault, start)
+    }
+
     /// Returns how many global ticks it takes for `local_ticks` to pass, or `None` if the node's clock is stopped.
     pub(crate) fn global_ticks(self, local_ticks: u64) -> Option<u64> {
         self.member.clock.global_ticks(local_ticks)
@@ -508,5 +515,12 @@ impl<'a> NodeView<'a> {
     pub fn reads(self) -> impl Iterator<Item = RequestId> + use<'a> {
         let running = self.member.running().into_iter();
         running.flat_map(|running| running.server.reads().map(|(request, _)| *request))
+    }
+
+    /// What one of [`Self::reads`] is waiting for.
+    pub(crate) fn read_hold(self, request: RequestId) -> Option<ReadHold> {
+        let raft = self.raft()?;
+        let at_leader = || raft.read_hold(self.reads().position(|read| read == request)?);
+        raft.follower_read_hold(request).or_else(at_leader)
     }
 }

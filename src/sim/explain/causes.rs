@@ -7,6 +7,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::{CampaignCause, CommitCause, IfJoint, JointStep, StepDown};
+use crate::raft::node::{ReadBasis, ReadProof};
 use crate::raft::transport::AppendOutcome;
 use crate::sim::cluster::event::{
     Cause, ClusterEvent, Fact, MessageSummary, Outcome, Refusal, UnknownReason,
@@ -129,6 +130,12 @@ fn searches_for_message(message: &MessageSummary) -> Vec<CauseSearch> {
             vec![CauseSearch::Anywhere(by_same_node!(Event::HandedOver { .. }))]
         }
         MessageSummary::Snapshot(_) => vec![CauseSearch::SameInput(is_retry)],
+        MessageSummary::ReadIndex(_) => {
+            vec![CauseSearch::SameInput(by_same_node!(Event::ReadWaits { .. }))]
+        }
+        MessageSummary::ReadIndexReply { .. } => {
+            vec![CauseSearch::Anywhere(decided_the_read_index)]
+        }
         MessageSummary::SnapshotReply(_) => vec![CauseSearch::SameInput(by_same_node!(
             Event::Installed { .. } | Event::SnapshotIgnored { .. }
         ))],
@@ -146,9 +153,22 @@ fn searches_for_answer(outcome: &Outcome) -> Vec<CauseSearch> {
             by_same_node!(Event::SteppedDown { .. } | Event::Applied { .. })
         }
         Outcome::Unknown(UnknownReason::Crashed) => is_crash_of_same_node,
+        Outcome::Unknown(UnknownReason::Campaigned) => {
+            by_same_node!(Event::Campaign { .. } | Event::Precampaign { .. })
+        }
+        Outcome::Unknown(UnknownReason::TermChanged) => by_same_node!(Event::TermAdopted { .. }),
+        Outcome::Seen {
+            proof: Some(ReadProof { basis: ReadBasis::Leader { .. }, .. }), ..
+        }
+        | Outcome::Refused(Refusal::NoReadIndex(Some(_))) => {
+            // The message that ended the wait is the cause, and the caller looks for that.
+            return vec![CauseSearch::SameInput(by_same_node!(Event::Applied { .. }))];
+        }
         Outcome::Seen { .. } => by_same_node!(Event::ReadProved { .. }),
         Outcome::Transferred(_) => by_same_node!(Event::Follows { .. }),
-        Outcome::Refused(_) | Outcome::NotTransferred(_) => {
+        Outcome::Refused(_)
+        | Outcome::NotTransferred(_)
+        | Outcome::Unknown(UnknownReason::TimedOut) => {
             return vec![CauseSearch::Anywhere(made_the_answered_request)];
         }
     };
@@ -189,6 +209,18 @@ fn searches_for_node_event(event: &Event, node: Option<NodeId>) -> Vec<CauseSear
         _ => return Vec::new(),
     };
     vec![CauseSearch::SameInput(test)]
+}
+
+fn decided_the_read_index(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
+    let Fact::Sent { brief: MessageSummary::ReadIndexReply { request: id, .. }, .. } = event.fact
+    else {
+        return false;
+    };
+    is_by_same_node(
+        earlier,
+        event,
+        |decision| matches!(decision, Event::ReadIndexSent { request, .. } | Event::ReadIndexRefused { request, .. } if *request == id),
+    )
 }
 
 /// Whether `earlier` is a decision of the same node, and passes the test.

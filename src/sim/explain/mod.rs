@@ -28,6 +28,7 @@ pub(crate) mod wording;
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
+use crate::raft::node::ReadBasis;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold, StepDown};
 use crate::raft::node::rules::Rule;
@@ -104,9 +105,11 @@ impl Explanation {
             Fact::Node(Event::SteppedDown { why: StepDown::NoQuorum { joint, .. }, .. }) => {
                 joint.0.is_some()
             }
-            Fact::Node(Event::ReadProved { answered, .. }) => answered.is_empty(),
+            Fact::Node(
+                Event::ReadProved { answered, .. } | Event::ReadIndexSent { answered, .. },
+            ) => answered.is_empty(),
             Fact::Answered { outcome: Outcome::Seen { proof: Some(proof), .. }, .. } => {
-                proof.answered.is_empty()
+                proof.answered.is_empty() && !matches!(proof.basis, ReadBasis::Leader { .. })
             }
             // Only the singular says "needs".
             Fact::Node(Event::Compacted { .. }) => wording.plural.is_empty(),

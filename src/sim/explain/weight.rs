@@ -103,6 +103,7 @@ impl Class {
             | Event::PrevoteCounted { .. }
             | Event::Follows { .. }
             | Event::BackedOff { .. }
+            | Event::ReadIndexIgnored { .. }
             | Event::Retried { .. } => Self::Bookkeeping,
             Event::TermAdopted { .. } => Self::NewTerm,
             Event::Campaign { .. }
@@ -118,6 +119,8 @@ impl Class {
             | Event::PrevoteDenied { .. }
             | Event::CampaignRefused { .. }
             | Event::RequestIgnored { .. }
+            | Event::PromiseKept { .. }
+            | Event::ReadIndexRefused { .. }
             | Event::VoteIgnored { .. }
             | Event::PrevoteIgnored { .. }
             | Event::AppendIgnored { .. }
@@ -136,6 +139,7 @@ impl Class {
             | Event::WindowFull { .. }
             | Event::ReadWaits { .. }
             | Event::ReadProved { .. }
+            | Event::ReadIndexSent { .. }
             | Event::Compacted { .. }
             | Event::SnapshotSent { .. }
             | Event::Installed { .. }

@@ -26,6 +26,7 @@ pub(crate) fn is_repeat<'a>(
                 | Event::VoteGranted { .. }
                 | Event::VoteDenied { .. }
                 | Event::RequestIgnored { .. }
+                | Event::PromiseKept { .. }
                 | Event::SnapshotSent { again: true, .. }
                 | Event::SnapshotIgnored { .. }
         )

@@ -46,7 +46,10 @@ pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<Stri
 pub(crate) fn refused_request_status(why: Refusal, server: &str) -> String {
     match why {
         Refusal::NotLeader(Some(leader)) => format!("refused: {server} was following {leader}"),
-        Refusal::NotLeader(None) => format!("refused: {server} knew no leader"),
+        Refusal::NoReadIndex(Some(leader)) => format!("refused: {leader} gave no read index"),
+        Refusal::NotLeader(None) | Refusal::NoReadIndex(None) => {
+            format!("refused: {server} knew no leader")
+        }
         Refusal::Transferring(to) => format!("refused: {server} was handing over to {to}"),
         Refusal::Outdated(last) => format!("refused: this client was already at command {last}"),
         Refusal::NoVote(to) => format!("refused: {to} had no vote"),

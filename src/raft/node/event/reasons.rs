@@ -3,6 +3,7 @@
 //! In JSON, the variant is the event's `detail`, and its fields are fields of the event.
 
 mod elections;
+mod reads;
 
 use super::joint::{IfJoint, JointCount};
 use super::words::{Wording, against, copies, nodes, place};
@@ -12,6 +13,7 @@ pub use elections::{
     CampaignCause, CampaignDenial, PrevoteDenial, PrevoteIgnoreReason, StepDown, TransferEnd,
     VoteDenial, VoteIgnoreReason,
 };
+pub use reads::{ReadHold, ReadIndexDenial};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
@@ -294,41 +296,6 @@ impl CommitHold {
                 "it counts a majority ({}), but #{index} is from term {term}, not from term {current}",
                 nodes(holders)
             ),
-        }
-    }
-}
-
-/// What a `ReadIndex` read is waiting for.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
-#[serde(untagged)]
-#[strum(serialize_all = "kebab-case")]
-#[non_exhaustive]
-pub enum ReadHold {
-    /// The commit of an entry from the leader's own term. Until then its commit index may be behind.
-    OwnTerm {
-        /// The leader's term.
-        term: Term,
-        #[serde(rename = "commit_index")]
-        commit: Index,
-    },
-    /// A majority's replies to a round of heartbeats.
-    Round {
-        round: u64,
-        /// The commit index when the round began.
-        #[serde(rename = "commit_index")]
-        commit: Index,
-    },
-}
-
-impl ReadHold {
-    pub(super) fn clause(self) -> String {
-        match self {
-            Self::OwnTerm { term, .. } => format!(
-                "until it commits an entry from its own term {term}, it may not know of every committed entry"
-            ),
-            Self::Round { round, .. } => {
-                format!("a majority must first confirm, in round {round}, that it still leads")
-            }
         }
     }
 }

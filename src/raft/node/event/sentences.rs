@@ -1,8 +1,8 @@
 //! English sentences for node events.
 
 use super::words::{
-    Sentence, Wording, against, compared_as, count, entries, nodes, read_proof_clause, sentence,
-    up_to,
+    Sentence, Wording, against, compared_as, count, entries, lease_clause, nodes,
+    read_proof_clause, sentence, up_to,
 };
 use super::{
     AckIgnoreReason, CampaignDenial, Event, IfJoint, JointStep, PrevoteIgnoreReason,
@@ -309,6 +309,23 @@ impl Event {
             Self::RequestIgnored { from, heard: contact, .. } => {
                 sentence(format!("ignore{s} {from}'s vote request"), contact.clause(me, wording))
             }
+            Self::PromiseKept { from, promise, .. } => {
+                sentence(format!("ignore{s} {from}'s vote request"), promise.clause(wording))
+            }
+            Self::ReadIndexSent { to, index, round, answered, lease_age, .. } => {
+                let because = match lease_age {
+                    Some(age) => lease_clause(answered, round, age),
+                    None => read_proof_clause(answered, round),
+                };
+                sentence(format!("give{s} {to} the read index #{index}"), because)
+            }
+            Self::ReadIndexRefused { to, why, .. } => {
+                sentence(format!("give{s} {to} no read index"), why.clause())
+            }
+            Self::ReadIndexIgnored { from, request } => sentence(
+                format!("ignore{s} {from}'s reply about a read index"),
+                format!("{request} no longer waits for it"),
+            ),
             Self::ReadWaits { why } => sentence("cannot answer the read yet", why.clause()),
             Self::Configured { why, voters, .. } if voters.is_empty() => {
                 sentence(format!("no longer know{s} any members"), why.clause(wording))

@@ -279,3 +279,15 @@ pub(crate) fn read_proof_clause(replied: NodeSet, round: u64) -> String {
     }
     format!("{} replied to round {round}, so it still led when it was asked", nodes(replied))
 }
+
+/// Explains why a leader believes that it holds a lease, of which `age` ticks are used up.
+pub(crate) fn lease_clause(replied: NodeSet, round: u64, age: u64) -> String {
+    if replied.is_empty() {
+        return "it holds a lease, and needs no other server for a majority".to_owned();
+    }
+    let began = if age == 0 { "in this tick".to_owned() } else { format!("{} ago", ticks(age)) };
+    format!(
+        "{} replied to round {round}, so it holds a lease, which began {began} by its own clock",
+        nodes(replied)
+    )
+}

@@ -25,7 +25,7 @@ pub enum TermVerdict {
 /// The kinds of message that the check of terms treats differently.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermCheckKind {
-    /// A vote request or `TimeoutNow`. One from a lower term is always denied.
+    /// A vote request, `TimeoutNow`, or a message about a read index. One from a lower term is always denied.
     VoteRequest,
     VoteReply,
     /// A leader's append.

@@ -9,6 +9,7 @@ pub mod commit;
 pub mod elections;
 pub mod membership;
 pub mod prevote;
+pub mod reads;
 pub mod replication;
 pub mod snapshots;
 
@@ -155,6 +156,14 @@ table! {
     BothMajorities("both-majorities", "C_old,new needs a majority of each set", "§6", "commit-quorum", "that is not a majority of both the old and the new voters"),
     /// A leader appends `C_new` only once `C_old,new` is committed.
     JointCommitsFirst("joint-commits-first", "C_new waits until C_old,new is committed", "§6", "quorums-overlap", "it does not know C_old,new to be committed"),
+    /// A lease counts from the sending of a round of heartbeats, however late the replies arrive.
+    LeaseFromSending("lease-from-sending", "A lease counts from the heartbeat's sending", "diss. 6.4.1", "linearizable", "the round was sent too long ago for a lease"),
+    /// With leases on, a server that restarts helps no other to win for an election timeout.
+    PromiseSurvivesRestart("promise-survives-restart", "With leases, no vote just after a restart", "diss. 6.4.1", "linearizable", "a lease may rest on a promise from before its restart"),
+    /// A leader that has told another server to take over holds no lease for the rest of its term.
+    TransferEndsLease("transfer-ends-lease", "No lease after handing over", "diss. 6.4.1", "linearizable", "it has told another server to take over"),
+    /// A follower answers a read only once it has applied the log up to the leader's read index.
+    FollowerAppliesFirst("follower-applies-first", "A follower applies up to the read index first", "diss. 6.4", "linearizable", "it has not applied the log up to the read index"),
 }
 
 const _: () = assert!(

@@ -4,8 +4,8 @@ use super::elections::is_up_to_date;
 use super::{RuleName, Rules};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::LogPosition;
-use crate::raft::node::Tally;
 use crate::raft::node::event::PrevoteDenial;
+use crate::raft::node::{Promise, Tally};
 use serde::Serialize;
 
 /// A node's last contact with its leader.
@@ -27,6 +27,8 @@ pub struct PrevoteFacts {
     pub current: Term,
     /// The leader that the server has recently heard from, if any.
     pub heard: Option<LeaderContact>,
+    /// The promise that binds the server, if any.
+    pub promise: Option<Promise>,
     /// The end of the server's own log.
     pub mine: LogPosition,
     /// The end of the pre-candidate's log.
@@ -46,6 +48,9 @@ pub fn agree(rules: Rules, facts: PrevoteFacts) -> Result<(), PrevoteDenial> {
     }
     if let Some(contact) = facts.heard {
         return Err(PrevoteDenial::HearsLeader(contact));
+    }
+    if let Some(promise) = facts.promise {
+        return Err(PrevoteDenial::Promised(promise));
     }
     if is_up_to_date(rules, facts.theirs, facts.mine) {
         Ok(())

@@ -84,6 +84,7 @@ pub static ROWS: &[QuestionRow] = &[
         choices: &[
             (|_| "Yes".into(), |step| step.does(PrevoteGranted)),
             (|_| "No: I know of a leader".into(), |step| step.does(PrevoteDenied) && step.raft.hears_leader().is_some()),
+            (promise_choice, |step| step.does(PrevoteDenied) && step.raft.promise().is_some()),
             (|_| "No: its log is behind mine".into(), |step| step.does(PrevoteDenied) && step.is_behind()),
             (|_| "No: that term has already begun".into(),
                 |step| step.does(PrevoteDenied) && step.message_term().next() <= step.own_term()),
@@ -299,6 +300,11 @@ fn candidate_log_text(step: &StepPreview<'_>) -> String {
 fn counted_ticks(step: &StepPreview<'_>, number: u64) -> String {
     let is_own = step.cluster.has_own_ticks(step.me.id(), step.cluster.now(), number);
     format!("{}{}", ticks(number), if is_own { " of your own clock" } else { "" })
+}
+
+fn promise_choice(step: &StepPreview<'_>) -> String {
+    let text = if step.raft.settings().lease { "No: a lease may rest on my promise" } else { "" };
+    text.to_owned()
 }
 
 fn leader_contact_text(step: &StepPreview<'_>) -> String {

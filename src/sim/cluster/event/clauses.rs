@@ -6,11 +6,12 @@ use super::{
 use super::{MessageFilter, Request, Retry, Setting};
 use crate::raft::command::{Command, Serial};
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::node::event::words::lease_clause;
 use crate::raft::node::event::words::{
     Actor, Sentence, Wording, count, nodes, read_proof_clause, sentence,
 };
 use crate::raft::node::settings::Backtrack;
-use crate::raft::node::{ChangeKind, MemberChange, ReadProof};
+use crate::raft::node::{ChangeKind, MemberChange, ReadBasis, ReadProof};
 use crate::raft::text::short;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Link;
@@ -146,6 +147,7 @@ pub(crate) fn answered_with(
                 | Refusal::Transferring(_)
                 | Refusal::Outdated(_)
                 | Refusal::NoVote(_)
+                | Refusal::NoReadIndex(_)
                 | Refusal::Members(_) => format!("refuses {id}"),
                 Refusal::Down => format!("does not get {id}"),
                 Refusal::NoLeader => format!("no server takes {id}"),
@@ -155,9 +157,9 @@ pub(crate) fn answered_with(
         Outcome::Seen { value, applied, proof } => {
             let value = value.as_ref().map_or(NO_SUCH_KEY.to_owned(), |value| escape(value));
             let because = match proof {
-                Some(ReadProof { round, answered }) => format!(
+                Some(proof) => format!(
                     "{}; it has applied {}",
-                    read_proof_clause(*answered, round.get()),
+                    proof_clause(*proof),
                     entries_through(*applied)
                 ),
                 None => format!(
@@ -185,10 +187,7 @@ pub(crate) fn answered_with(
             sentence(format!("cannot confirm {id}"), because)
         }
         Outcome::Unknown(reason) => {
-            let verb = match reason {
-                UnknownReason::StoppedLeading => "stepped down",
-                UnknownReason::Crashed => "crashed",
-            };
+            let verb = what_ended_wait(*reason);
             Sentence {
                 what: format!("leaves the client of {id} without an answer"),
                 brief: format!("leaves {id} without an answer"),
@@ -197,6 +196,25 @@ pub(crate) fn answered_with(
                 ),
             }
         }
+    }
+}
+
+fn proof_clause(ReadProof { round, answered, basis }: ReadProof) -> String {
+    match basis {
+        ReadBasis::Round => read_proof_clause(answered, round.get()),
+        ReadBasis::Lease { age, .. } => lease_clause(answered, round.get(), age),
+        ReadBasis::Leader { leader, index } => format!("{leader} gave it the read index #{index}"),
+    }
+}
+
+/// What a server did that left its client without an answer: `stepped down`.
+pub(crate) fn what_ended_wait(reason: UnknownReason) -> &'static str {
+    match reason {
+        UnknownReason::StoppedLeading => "stepped down",
+        UnknownReason::Crashed => "crashed",
+        UnknownReason::Campaigned => "began to seek votes",
+        UnknownReason::TermChanged => "entered a higher term",
+        UnknownReason::TimedOut => "ran out of time",
     }
 }
 
@@ -211,6 +229,8 @@ fn entries_through(applied: Index) -> String {
 
 fn refusal_reason(refusal: Refusal) -> String {
     match refusal {
+        Refusal::NoReadIndex(Some(leader)) => format!("{leader} gave it no read index"),
+        Refusal::NoReadIndex(None) => "it knows no leader to ask for a read index".to_owned(),
         Refusal::NotLeader(Some(leader)) => {
             format!("only a leader takes commands, and as far as it knows, that is {leader}")
         }

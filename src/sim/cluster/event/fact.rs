@@ -13,6 +13,7 @@ use super::{
 };
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::{HardState, LogPosition};
+use crate::raft::node::ReadBasis;
 use crate::raft::node::event::words::{Sentence, Wording, count, nodes, sentence};
 use crate::raft::node::{Event, RuleName, SaveNumber};
 use crate::raft::transport::{MessageKind, MessageNumber};
@@ -286,10 +287,16 @@ impl Fact {
                 RuleName::RetryAppliesOnce
             }
             Self::Answered { outcome: Outcome::Ok, .. } => RuleName::AnswerWhenCommitted,
-            Self::Answered {
-                outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { proof: Some(_), .. },
-                ..
-            } => RuleName::ReadsAreCurrent,
+            Self::Answered { outcome: Outcome::Value(_) | Outcome::Absent, .. } => {
+                RuleName::ReadsAreCurrent
+            }
+            Self::Answered { outcome: Outcome::Seen { proof: Some(proof), .. }, .. } => {
+                match proof.basis {
+                    ReadBasis::Round => RuleName::ReadsAreCurrent,
+                    ReadBasis::Lease { .. } => RuleName::LeaseFromSending,
+                    ReadBasis::Leader { .. } => RuleName::FollowerAppliesFirst,
+                }
+            }
             Self::Answered { outcome: Outcome::Refused(Refusal::NotLeader(_)), .. } => {
                 RuleName::OnlyLeaderAppends
             }

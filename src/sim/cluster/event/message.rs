@@ -1,7 +1,7 @@
 //! Summarises messages for events, which record a message's fields but not its entries.
 
 use super::values::{Field, ToFields};
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, RequestId, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::words::{after, entries, log_end, up_to};
 use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
@@ -60,6 +60,13 @@ pub enum MessageSummary {
     Snapshot(LogPosition),
     /// The reply to a snapshot, with the sender's match index.
     SnapshotReply(Index),
+    /// A follower asks for a read index, for this request of a client.
+    ReadIndex(RequestId),
+    ReadIndexReply {
+        request: RequestId,
+        /// `None` for a refusal.
+        index: Option<Index>,
+    },
 }
 
 impl MessageSummary {
@@ -91,6 +98,10 @@ impl MessageSummary {
             }
             Message::InstallSnapshot(snapshot) => Self::Snapshot(snapshot.last),
             Message::InstallSnapshotReply { match_index } => Self::SnapshotReply(*match_index),
+            Message::ReadIndex { request } => Self::ReadIndex(*request),
+            Message::ReadIndexReply { request, grant } => {
+                Self::ReadIndexReply { request: *request, index: grant.map(|grant| grant.index) }
+            }
         }
     }
 
@@ -106,6 +117,8 @@ impl MessageSummary {
             Self::PreVoteReply { .. } => MessageKind::PreVoteReply,
             Self::Snapshot(_) => MessageKind::Snapshot,
             Self::SnapshotReply(_) => MessageKind::SnapshotReply,
+            Self::ReadIndex(_) => MessageKind::ReadIndex,
+            Self::ReadIndexReply { .. } => MessageKind::ReadIndexReply,
         }
     }
 
@@ -147,6 +160,11 @@ impl MessageSummary {
             Self::Snapshot(last) => format!("the state up to #{}", last.index),
             Self::SnapshotReply(match_index) => format!("{} acknowledged", up_to(match_index)),
             Self::TimeoutNow => "start an election".to_owned(),
+            Self::ReadIndex(request) => format!("for {request}"),
+            Self::ReadIndexReply { request, index: Some(index) } => {
+                format!("#{index} for {request}")
+            }
+            Self::ReadIndexReply { request, index: None } => format!("no index for {request}"),
             Self::RoundHeartbeat { prev, commit, round } => {
                 format!("round {round}, {}", Self::Append { prev, count: 0, commit }.says())
             }
@@ -189,6 +207,13 @@ impl ToFields for MessageSummary {
                 ("conflict_first", conflict_first.0.into()),
             ],
             Self::TimeoutNow => Vec::new(),
+            Self::ReadIndex(request) => vec![("request", request.0.into())],
+            Self::ReadIndexReply { request, index } => {
+                let mut fields =
+                    vec![("request", request.0.into()), ("granted", index.is_some().into())];
+                fields.extend(index.map(|index| ("read_index", index.0.into())));
+                fields
+            }
             Self::RoundHeartbeat { prev, commit, round } => {
                 let mut fields = Self::Append { prev, count: 0, commit }.to_fields();
                 fields.push(("round", round.into()));

@@ -1,9 +1,10 @@
 //! JSON fields for the compound values in events: requests, outcomes, links and settings.
 
-use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferFailure, UnknownReason};
+use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferFailure};
 use crate::raft::command::Serial;
 use crate::raft::ids::NodeId;
 use crate::raft::node::MemberChange;
+use crate::raft::node::ReadBasis;
 use crate::raft::node::event::ChangeDenial;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::{exact, for_json, hex_unless_text};
@@ -114,7 +115,14 @@ impl ToFields for Outcome {
                 fields.push(("index", applied.0.into()));
                 if let Some(proof) = proof {
                     fields.push(("round", proof.round.get().into()));
-                    fields.push(("answered", json!(proof.answered)));
+                    if let ReadBasis::Leader { leader, index } = proof.basis {
+                        fields.extend([("leader", json!(leader)), ("read_index", index.0.into())]);
+                    } else {
+                        fields.push(("answered", json!(proof.answered)));
+                    }
+                    if let ReadBasis::Lease { age, .. } = proof.basis {
+                        fields.push(("lease_age", age.into()));
+                    }
                 }
                 fields
             }
@@ -125,8 +133,7 @@ impl ToFields for Outcome {
                 }
                 TransferFailure::Crashed => vec![("why", "crashed".into())],
             },
-            Self::Unknown(UnknownReason::StoppedLeading) => vec![("why", "stopped-leading".into())],
-            Self::Unknown(UnknownReason::Crashed) => vec![("why", "crashed".into())],
+            Self::Unknown(reason) => vec![("why", <&str>::from(reason).into())],
         }
     }
 }
@@ -140,6 +147,9 @@ impl ToFields for Refusal {
             Self::Transferring(to) => vec![("why", "transferring".into()), ("to", json!(to))],
             Self::Outdated(last) => vec![("why", "outdated".into()), ("serial", json!(last))],
             Self::Down => vec![("why", "down".into())],
+            Self::NoReadIndex(leader) => {
+                vec![("why", "no-read-index".into()), ("leader", json!(leader))]
+            }
             Self::NoVote(to) => vec![("why", "no-vote".into()), ("to", json!(to))],
             Self::Members(denial) => {
                 let why = ("why", <&str>::from(denial).into());

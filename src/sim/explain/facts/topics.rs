@@ -4,6 +4,7 @@
 //! Topics depend only on the cluster's current state, not on its history.
 
 use super::reach::Reach;
+use crate::raft::ids::RequestId;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::{
@@ -31,6 +32,8 @@ pub(crate) enum Topic {
     Write(Index),
     /// A client waits for this round of heartbeats.
     Read(u64),
+    /// A follower asks its leader for this request's read index.
+    ReadIndex(RequestId),
 }
 
 /// The topic of each message in flight that is not routine.
@@ -87,7 +90,7 @@ impl Topics {
             let can_end = match topic {
                 Topic::Election | Topic::Read(_) => reach.has_majority(requester),
                 Topic::Write(_) => reach.has_majority(requester) && view.load().is_none(),
-                Topic::StaleLeader(_) | Topic::Repair { .. } => {
+                Topic::StaleLeader(_) | Topic::Repair { .. } | Topic::ReadIndex(_) => {
                     reach.obstacle(requester, responder).is_none()
                 }
             };
@@ -142,6 +145,10 @@ impl<'a> Exchange<'a> {
             }
             Message::RoundReply { reply, round } => {
                 self.topic_of_reply(*reply).or_else(|| self.read(*round))
+            }
+            Message::ReadIndex { request } | Message::ReadIndexReply { request, .. } => {
+                let is_awaited = self.requester.reads().any(|read| read == *request);
+                is_awaited.then_some(Topic::ReadIndex(*request))
             }
         }
     }
@@ -227,7 +234,7 @@ impl<'a> Exchange<'a> {
     }
 
     fn read(&self, round: u64) -> Option<Topic> {
-        self.requester.reads().next().map(|_| Topic::Read(round))
+        self.requester.raft()?.has_started_read().then_some(Topic::Read(round))
     }
 
     fn stale_leader(&self, other_term: Term) -> Option<Topic> {

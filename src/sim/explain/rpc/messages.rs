@@ -87,6 +87,8 @@ pub(super) fn name(kind: MessageKind) -> &'static str {
         MessageKind::PreVoteReply => "PreVote reply",
         MessageKind::Snapshot => "InstallSnapshot",
         MessageKind::SnapshotReply => "InstallSnapshot reply",
+        MessageKind::ReadIndex => "ReadIndex",
+        MessageKind::ReadIndexReply => "ReadIndex reply",
     }
 }
 
@@ -131,7 +133,12 @@ pub(super) fn arguments(
             fields.push(("lastIncludedIndex", last.index.to_string()));
             fields.push(("lastIncludedTerm", last.term.to_string()));
         }
-        MessageSummary::SnapshotReply(_) | MessageSummary::TimeoutNow => {}
+        MessageSummary::ReadIndexReply { index, .. } => {
+            fields.push(("readIndex", index.map_or("none".to_owned(), |index| index.to_string())));
+        }
+        MessageSummary::SnapshotReply(_)
+        | MessageSummary::TimeoutNow
+        | MessageSummary::ReadIndex(_) => {}
     }
     fields
 }

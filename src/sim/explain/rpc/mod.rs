@@ -60,6 +60,7 @@ impl RpcReport {
             MessageKind::Snapshot | MessageKind::SnapshotReply => "Figure 13",
             MessageKind::PreVote | MessageKind::PreVoteReply => "diss. 9.6",
             MessageKind::TimeoutNow => "diss. 3.10",
+            MessageKind::ReadIndex | MessageKind::ReadIndexReply => "diss. 6.4",
         })
     }
 }
@@ -137,6 +138,8 @@ impl<'a> ObservedStep<'a> {
                     },
                 ) => false,
                 Fact::Node(_) => true,
+                // A follower answers a read without a decision of its node.
+                Fact::Answered { .. } if rows.is_empty() => true,
                 _ => position == 0,
             };
             if is_outcome && rows.is_empty() {
@@ -202,6 +205,8 @@ impl Delivery<'_> {
             Message::InstallSnapshot(_)
             | Message::PreVote(_)
             | Message::PreVoteReply(_)
+            | Message::ReadIndex { .. }
+            | Message::ReadIndexReply { .. }
             | Message::TimeoutNow => None,
         };
         rows.extend(steps.unwrap_or_else(|| self.step.outcome_rows()));

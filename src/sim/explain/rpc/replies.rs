@@ -97,6 +97,7 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
             }
             Event::CommitHeld { .. }
             | Event::ReadProved { .. }
+            | Event::ReadIndexSent { .. }
             | Event::SteppedDown { why: StepDown::Removed, .. } => {
                 rows.push(explanation_row(delivery, event));
             }

@@ -275,7 +275,8 @@ fn find_refusal(
         Fact::Node(
             Event::VoteDenied { to, why: VoteDenial::StaleTerm { theirs: asked_term }, .. }
             | Event::VoteDenied { to, term: asked_term, .. }
-            | Event::RequestIgnored { from: to, term: asked_term, .. },
+            | Event::RequestIgnored { from: to, term: asked_term, .. }
+            | Event::PromiseKept { from: to, term: asked_term, .. },
         ) => !is_prevote && to == candidate && asked_term == term,
         _ => false,
     })?;

@@ -30,13 +30,17 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         Fact::Node(
             Event::VoteDenied { to: candidate, .. }
             | Event::PrevoteDenied { to: candidate, .. }
-            | Event::RequestIgnored { from: candidate, .. },
+            | Event::RequestIgnored { from: candidate, .. }
+            | Event::PromiseKept { from: candidate, .. },
         ) => explain_refused_vote(cx, node, candidate, answer),
         Fact::Node(Event::AppendRefused { from, why, .. }) => {
             explain_rejected_append(cx, node, from, why, answer);
         }
         Fact::Answered {
-            outcome: Outcome::Refused(Refusal::NotLeader(None) | Refusal::NoLeader),
+            outcome:
+                Outcome::Refused(
+                    Refusal::NotLeader(None) | Refusal::NoLeader | Refusal::NoReadIndex(None),
+                ),
             ..
         } if cx.facts.leader.is_none() => {
             answer.add_missing("a leader");
@@ -52,6 +56,8 @@ fn is_refusal(fact: &Fact) -> bool {
             Event::VoteDenied { .. }
                 | Event::PrevoteDenied { .. }
                 | Event::RequestIgnored { .. }
+                | Event::PromiseKept { .. }
+                | Event::ReadIndexRefused { .. }
                 | Event::AppendRefused { .. }
                 | Event::CampaignRefused { .. }
         ) | Fact::Answered { outcome: Outcome::Refused(_), .. }

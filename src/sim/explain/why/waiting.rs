@@ -6,6 +6,7 @@ use super::messages::describe_flight;
 use super::outlook::{add_wait_for_leader, describe_no_leader, describe_timer};
 use super::{Answer, AnswerContext, commits};
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::node::event::words::up_to;
 use crate::raft::node::event::words::{count, ticks};
 use crate::raft::node::event::{EventKind, ReadHold};
 use crate::raft::node::rules::RuleName;
@@ -247,8 +248,20 @@ fn explain_read(
         ));
         return;
     }
-    let queue_position = node.reads().position(|read| read == request).unwrap_or_default();
-    match node.raft().and_then(|raft| raft.read_hold(queue_position)) {
+    match node.read_hold(request) {
+        Some(ReadHold::Index { leader }) => {
+            let text = format!("{request} is waiting at {id} for a read index from {leader}");
+            answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
+            answer.add_missing(format!("a read index from {leader}"));
+        }
+        Some(ReadHold::Apply { leader, index, applied }) => {
+            let text = format!(
+                "{request} is waiting at {id} until it has applied {leader}'s read index #{index}: it has applied {}",
+                up_to(applied)
+            );
+            answer.add_rule_reason(RuleName::FollowerAppliesFirst, text);
+            answer.add_missing(format!("#{index} applied at {id}"));
+        }
         Some(ReadHold::OwnTerm { term, .. }) => {
             let text = format!(
                 "{request} is waiting at {id} until an entry from term {term} is committed: before that, {id} may not know of every committed entry"

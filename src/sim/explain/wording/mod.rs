@@ -25,6 +25,7 @@ use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDen
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
+use crate::sim::cluster::event::clauses::what_ended_wait;
 use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since};
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
@@ -115,7 +116,7 @@ pub(crate) fn loss_reason(
 
 /// Why a server left several requests without an answer.
 pub(crate) fn unanswered_reason(why: UnknownReason) -> String {
-    let verb = if why == UnknownReason::Crashed { "went down" } else { "stepped down" };
+    let verb = if why == UnknownReason::Crashed { "went down" } else { what_ended_wait(why) };
     format!(
         "it {verb} before it could answer, so the clients do not know what became of their requests"
     )
@@ -137,6 +138,10 @@ fn has_own_ticks(event: &ClusterEvent, run: &dyn Circumstances) -> Option<bool> 
             Event::RequestIgnored { heard, .. }
             | Event::PrevoteDenied { why: PrevoteDenial::HearsLeader(heard), .. },
         ) => heard.ago,
+        Fact::Node(
+            Event::PromiseKept { promise, .. }
+            | Event::PrevoteDenied { why: PrevoteDenial::Promised(promise), .. },
+        ) => promise.ago,
         Fact::TimeoutSet { .. } => 0,
         _ => return None,
     };

@@ -60,6 +60,8 @@ pub(super) fn short_reason(
             }
             Event::PrevoteDenied { .. }
             | Event::RequestIgnored { .. }
+            | Event::PromiseKept { .. }
+            | Event::ReadIndexRefused { .. }
             | Event::CampaignRefused { .. }
             | Event::VoteIgnored { .. }
             | Event::PrevoteIgnored { .. }
@@ -87,7 +89,10 @@ pub(super) fn short_reason(
             Refusal::Members(ChangeDenial::Silent { node }) => {
                 partial(format!("{node} has been silent"))
             }
-            Refusal::NoLeader | Refusal::NoVote(_) | Refusal::Members(_) => complete(full_reason),
+            Refusal::NoLeader
+            | Refusal::NoVote(_)
+            | Refusal::Members(_)
+            | Refusal::NoReadIndex(_) => complete(full_reason),
         },
         _ => return None,
     };

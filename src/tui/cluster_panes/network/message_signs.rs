@@ -2,6 +2,7 @@
 //! labels on a coloured background. Routine heartbeats and their replies are dots, so that they do not draw attention.
 
 use crate::raft::ids::{Index, Term, Tick};
+use crate::raft::transport::ReadGrant;
 use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::facts::topics::Topic;
@@ -145,6 +146,11 @@ impl Content {
                 let short = format!("{}{}", signs.snapshot, snapshot.last.index);
                 Self::fixed("snapshot", &short, signs.snapshot)
             }
+            Message::ReadIndex { .. } => Self::fixed("read index?", "read?", '?'),
+            Message::ReadIndexReply { grant: Some(ReadGrant { index, .. }), .. } => {
+                Self::fixed(&format!("read at #{index}"), &format!("at #{index}"), 'r')
+            }
+            Message::ReadIndexReply { grant: None, .. } => Self::reply(false),
             Message::RequestVoteReply(_)
             | Message::PreVoteReply(_)
             | Message::InstallSnapshotReply { .. } => Self::reply(true),

@@ -105,6 +105,8 @@ fn wordings(view: &View<'_>, summary: MessageSummary) -> Vec<String> {
         MessageKind::PreVoteReply => reply("pre-vote", "yes"),
         MessageKind::AppendReply => reply("append", "ok"),
         MessageKind::SnapshotReply => reply("snapshot", "ok"),
+        MessageKind::ReadIndex => fixed(&["read index?", "read?"]),
+        MessageKind::ReadIndexReply => reply("read index", "ok"),
     }
 }
 

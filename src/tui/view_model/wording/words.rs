@@ -7,6 +7,7 @@ use crate::raft::log::wire::decode_command;
 use crate::raft::log::{Entry, LogPosition, Payload};
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::rules::Rule;
+use crate::raft::node::{ReadBasis, ReadProof};
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
@@ -15,6 +16,7 @@ use crate::sim::check::Invariant;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::clauses::request_with;
+use crate::sim::cluster::event::clauses::what_ended_wait;
 use crate::sim::cluster::event::{Outcome, TransferFailure, UnknownReason};
 use crate::sim::explain::wording::names;
 use crate::sim::explain::wording::processes::reads_all_keys;
@@ -230,8 +232,14 @@ fn outcome_text(
                 Some(value) => format!("value {}", display(value)),
                 None => "no such key".to_owned(),
             };
-            let confirmation = match proof {
+            let confirmation = match *proof {
                 None => "no other server was asked".to_owned(),
+                Some(ReadProof { basis: ReadBasis::Lease { .. }, .. }) => {
+                    return format!("{value} by lease: as of #{applied}");
+                }
+                Some(ReadProof { basis: ReadBasis::Leader { leader, index }, .. }) => {
+                    format!("{leader}'s read index was #{index}")
+                }
                 Some(proof) if proof.answered.is_empty() => "no other server was needed".to_owned(),
                 Some(proof) => {
                     format!("{} answered round {}", proof.answered.listed(), proof.round)
@@ -244,10 +252,9 @@ fn outcome_text(
             TransferFailure::OtherLeads(leader) => format!("unknown: {leader} took over instead"),
             TransferFailure::Crashed => format!("unknown: {server} {crashed}"),
         },
-        Outcome::Unknown(UnknownReason::StoppedLeading) => {
-            format!("no answer: {server} stepped down")
-        }
+
         Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} {crashed}"),
+        Outcome::Unknown(why) => format!("no answer: {server} {}", what_ended_wait(*why)),
     }
 }
 
@@ -269,8 +276,8 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
         pending_entry_text(view, node, entry)
     } else if node.is_paused() {
         format!("waits: {} is {}", node.id(), view.cluster.paused_word())
-    } else if let Some(position) = node.reads().position(|read| read == record.id) {
-        pending_read_text(view, node, position)
+    } else if let Some(hold) = node.read_hold(record.id) {
+        pending_read_text(view, node, hold)
     } else if let Request::Transfer { to } = record.what {
         format!("waits: {to} does not lead yet")
     } else {
@@ -322,11 +329,12 @@ fn stuck_entry_text(
 }
 
 /// Describes a pending read by how many other voters have confirmed the leader: `waits: has 1 reply, needs 2`.
-/// `position` is the read's index in the server's queue.
-fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> String {
-    let replies = match node.raft().and_then(|raft| raft.read_hold(position)) {
-        Some(ReadHold::Round { round, .. }) => view.facts.replies(node, round),
-        _ => None,
+fn pending_read_text(view: &View<'_>, node: NodeView<'_>, hold: ReadHold) -> String {
+    let replies = match hold {
+        ReadHold::Index { leader } => return format!("waits for {leader}'s read index"),
+        ReadHold::Apply { index, .. } => return format!("waits to apply #{index}"),
+        ReadHold::Round { round, .. } => view.facts.replies(node, round),
+        ReadHold::OwnTerm { .. } => None,
     };
     let Some(replies) = replies else {
         return "waits for a commit".to_owned();

@@ -2,6 +2,7 @@
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
+use crate::raft::node::Promise;
 use crate::raft::node::event::words::{Wording, against, compared_as, nodes};
 use crate::raft::node::event::{IfJoint, JointCount};
 use crate::raft::node::rules::prevote::LeaderContact;
@@ -217,6 +218,8 @@ pub enum PrevoteDenial {
         /// The end of the pre-candidate's log.
         theirs: LogPosition,
     },
+    /// A lease may rest on the server's promise.
+    Promised(Promise),
 }
 
 impl PrevoteDenial {
@@ -234,6 +237,7 @@ impl PrevoteDenial {
                 format!("{it} {is} already in a higher term: {}", against(mine, term))
             }
             Self::HearsLeader(contact) => contact.clause(me, wording),
+            Self::Promised(promise) => promise.clause(wording),
             Self::LogBehind { mine, theirs } => compared_as(candidate, theirs, mine, wording),
         }
     }

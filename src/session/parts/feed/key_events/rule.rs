@@ -108,7 +108,8 @@ impl Rule<'_> {
             | Event::VoteDenied { to, .. }
             | Event::PrevoteGranted { to, .. }
             | Event::PrevoteDenied { to, .. }
-            | Event::RequestIgnored { from: to, .. } => {
+            | Event::RequestIgnored { from: to, .. }
+            | Event::PromiseKept { from: to, .. } => {
                 (Kind::Election, self.is_awaited_vote(event, to))
             }
             // A majority of only one set is what joint consensus is about.
