@@ -22,6 +22,7 @@ pub(crate) mod deletions;
 mod disclosure;
 pub mod keymap;
 mod layer;
+pub(crate) mod lease;
 pub(crate) mod log_check;
 pub(crate) mod measures;
 pub(crate) mod member_change;

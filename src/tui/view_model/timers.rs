@@ -75,14 +75,16 @@ impl TimerRace {
     pub(crate) fn is_running(&self) -> bool {
         self.timers.iter().any(|timer| timer.state != TimerState::Stopped)
     }
+}
 
-    /// How many of a bar's `steps` a timer still fills, when the fraction `elapsed` of the next tick has passed. A
-    /// timer that has not run out fills at least one step.
+impl TimerState {
+    /// How many of a bar's `steps` are filled by `ticks_left` of `scale` ticks, when the fraction `elapsed` of the next tick
+    /// has passed. A time that has not run out fills at least one step.
     #[expect(clippy::cast_precision_loss, reason = "it is a length on the screen")]
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most `steps`")]
-    pub(crate) fn filled_steps(&self, timer: Timer, elapsed: f64, steps: u16) -> u16 {
-        let passed = if timer.state == TimerState::Stopped { 0.0 } else { elapsed };
-        let share = (timer.ticks_left as f64 - passed) / self.scale as f64;
+    pub(crate) fn filled_steps(self, ticks_left: u64, scale: u64, elapsed: f64, steps: u16) -> u16 {
+        let passed = if self == Self::Stopped { 0.0 } else { elapsed };
+        let share = (ticks_left as f64 - passed) / scale as f64;
         ((share * f64::from(steps)).ceil() as u16).max(1).min(steps)
     }
 }

@@ -5,6 +5,7 @@ mod cards;
 mod delivery;
 mod focus;
 mod follow;
+mod leases;
 mod messages;
 mod names;
 mod one_way;

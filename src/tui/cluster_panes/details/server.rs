@@ -3,6 +3,7 @@
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
+use crate::raft::node::event::ReadHold;
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, Role};
 use crate::sim::cluster::event::ArmedCrash;
@@ -313,7 +314,7 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if let Some(silent_ticks) = node.ticks_since_heartbeat() {
         let interval = view.cluster.setup().node.heartbeat_ticks;
         let elapsed = format!("{}/{interval}", silent_ticks.min(interval));
-        let since = if view.cluster.rules().is_pipelining() {
+        let since = if view.cluster.rules().is_pipelining() || view.cluster.setup().node.lease {
             " since the last one"
         } else {
             ", the longest since an append"
@@ -324,6 +325,7 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     } else {
         add_election_timer(view, node, sheet);
     }
+    add_lease_or_promise(view, node, sheet);
     if let Some(timeout) = node.forced_timeout() {
         sheet.fact_with("timeout", view.facts.own_ticks(node, timeout), "set by you");
     }
@@ -331,6 +333,28 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if rate != NORMAL_CLOCK_RATE {
         let factor = format!("{}.{:03}", rate / NORMAL_CLOCK_RATE, rate % NORMAL_CLOCK_RATE);
         sheet.fact_with("clock", factor, "times the usual rate");
+    }
+}
+
+fn add_lease_or_promise(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
+    let Some(raft) = node.raft().filter(|raft| raft.settings().lease) else {
+        return;
+    };
+    let left = |ticks: u64| format!("{} left", view.facts.own_ticks(node, ticks));
+    if let Some(lease) = raft.lease() {
+        let elapsed = format!("{}/{}", lease.age, raft.settings().lease_ticks());
+        sheet.fact_with(
+            "lease",
+            elapsed,
+            format!("{}, from round {}", left(lease.left), lease.round),
+        );
+    } else if raft.role() == Role::Leader {
+        sheet.fact("lease", "none");
+    } else if let Some(promise) = raft.promise() {
+        let length = raft.settings().election_ticks_min();
+        sheet.fact_with("promise", format!("{}/{length}", promise.ago), left(length - promise.ago));
+    } else {
+        sheet.fact("promise", "none");
     }
 }
 
@@ -407,11 +431,13 @@ fn add_waiting_clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
     sheet.group("Waiting clients");
     for request in reads {
-        sheet.fact_with(
-            request.to_string(),
-            "a read",
-            "answered once a majority confirms that it leads",
-        );
+        let remark = match node.read_hold(request) {
+            Some(ReadHold::Index { .. } | ReadHold::Apply { .. }) => {
+                "answered once the leader's read index is applied"
+            }
+            _ => "answered once a majority confirms that it leads",
+        };
+        sheet.fact_with(request.to_string(), "a read", remark);
     }
     for (request, index) in requests {
         let record = view.simulation.requests().iter().rev().find(|record| record.id == request);

@@ -82,6 +82,8 @@ fn role_lines(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
     }
     lines.extend(role::shown_vote(view, node).map(|vote| format!("voted for {vote}")));
     lines.extend(view.timers().timer(node.id()).map(|it| format!("timer {}", it.ticks_left)));
+    let lease = view.lease_bar(node).filter(|lease| lease.ticks_left > 0);
+    lines.extend(lease.map(|lease| format!("lease {}", lease.ticks_left)));
     lines
 }
 

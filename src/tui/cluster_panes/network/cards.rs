@@ -7,6 +7,7 @@
 //!  ━━━━── 15
 //! ```
 //!
+//! With leases on, a leader has its lease in place of the timer.
 //! The selected server's card has a mark before its name. All cards have the same size. It depends on the area and the
 //! number of servers, never on a server's state.
 
@@ -22,6 +23,7 @@ use crate::tui::toolkit::pen::{Pen, columns, digits, wipe};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::seats::CARD_GAP_WIDTH;
 use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::lease::LeaseBar;
 use crate::tui::view_model::timers::{Timer, TimerState};
 use crate::tui::view_model::{ServerStatus, View, words};
 use ratatui::buffer::Buffer;
@@ -66,6 +68,8 @@ const TEXT_WIDTH_USUAL: u16 = 8;
 const FIELD_WIDTH: u16 = 3;
 /// The most digits of a timer's number.
 const TICKS_WIDTH_MAX: u16 = 4;
+/// The width of `lease━━━`.
+const LEASE_WIDTH_MIN: u16 = 8;
 
 /// Places the cards on the ring, keeping each group of a partition together.
 pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
@@ -250,6 +254,8 @@ impl<'v, 'a> Card<'v, 'a> {
                     }
                 }
                 self.draw_timer(timer, &[], &mut pen);
+            } else if let Some(lease) = self.view.lease_bar(self.node).filter(|_| row == last_row) {
+                self.draw_lease(lease, &mut pen);
             } else if let Some((wordings, style)) = lines.next() {
                 pen.text(&words::first_that_fits(wordings, pen.room()), style);
             }
@@ -297,9 +303,11 @@ impl<'v, 'a> Card<'v, 'a> {
         pen.go_to_last(width).text(&text, self.title_style.not_bold());
     }
 
-    /// Whether the term gets its own row: on the largest card, or if there is no timer.
+    /// Whether the term gets its own row: on the largest card, or if there is no bar.
     fn has_term_row(&self) -> bool {
-        self.area.height > 4 || self.view.timers().timer(self.node.id()).is_none()
+        let has_bar = self.view.timers().timer(self.node.id()).is_some()
+            || self.view.lease_bar(self.node).is_some();
+        self.area.height > 4 || !has_bar
     }
 
     /// The texts below the name. Those that do not fit above the timer are left out.
@@ -361,6 +369,7 @@ impl<'v, 'a> Card<'v, 'a> {
             return;
         }
         pen.clear_style_ahead(pen.room()).symbol(' ', self.body_style);
+
         let (wordings, style) = match self.view.timers().timer(self.node.id()) {
             Some(timer) => return self.draw_timer(timer, &self.votes, pen),
             None if self.shows_election() => (self.votes.clone(), self.emphasis()),
@@ -373,23 +382,18 @@ impl<'v, 'a> Card<'v, 'a> {
     /// Draws the bar, and after it the ticks left, or else the first of `replacements` that fits there.
     fn draw_timer(&self, timer: Timer, replacements: &[String], pen: &mut Pen<'_>) {
         let theme = &self.theme;
-        let timers = self.view.timers();
-        let field_width = (digits(timers.scale()).min(TICKS_WIDTH_MAX) + 1).max(FIELD_WIDTH);
-        let length = pen.room().saturating_sub(field_width + self.right_margin());
         let (bar_style, number_style) = match timer.state {
             TimerState::Running => (theme.timer(self.node.hard_state().term), theme.text()),
             TimerState::First if theme.needs_brackets() => (theme.loud(), theme.ask()),
             TimerState::First => (theme.loud().bold(), theme.loud().bold()),
             TimerState::Stopped => (theme.faint(), theme.label()),
         };
-        let [whole, half, empty] =
-            if theme.is_ascii() { ['=', '-', '.'] } else { ['━', '╸', '─'] };
-        let elapsed = self.view.clock.elapsed.unwrap_or(0.0);
-        let halves = timers.filled_steps(timer, elapsed, 2 * length);
-        let [bar_style, track_style] =
-            [bar_style, theme.rule()].map(|it| self.body_style.patch(it));
-        pen.repeat(whole, halves / 2, bar_style).repeat(half, halves % 2, bar_style);
-        pen.repeat(empty, length - halves.div_ceil(2), track_style);
+        let scale = self.view.timers().scale();
+        let field_width = (digits(scale).min(TICKS_WIDTH_MAX) + 1).max(FIELD_WIDTH);
+        let length = pen.room().saturating_sub(field_width + self.right_margin());
+        let filled =
+            |elapsed, steps| timer.state.filled_steps(timer.ticks_left, scale, elapsed, steps);
+        self.draw_bar(length, filled, bar_style, pen);
         let width = field_width.min(pen.room());
         if let Some(text) = replacements.iter().find(|text| (1..=width).contains(&columns(text))) {
             pen.right(text, width, self.body_style.patch(theme.loud()));
@@ -401,5 +405,50 @@ impl<'v, 'a> Card<'v, 'a> {
                 self.body_style.patch(number_style),
             );
         }
+    }
+
+    /// Draws `lease ━━━─ 5`, or `no lease`. The bar has a scale of its own, because a lease is much shorter than a timer.
+    fn draw_lease(&self, lease: LeaseBar, pen: &mut Pen<'_>) {
+        let LeaseBar { ticks_left, length: scale, state } = lease;
+        if ticks_left == 0 {
+            let wordings = ["no lease".to_owned(), "none".to_owned()];
+            pen.text(&words::first_that_fits(wordings, pen.room()), self.body_style);
+            return;
+        }
+        let room = pen.room();
+        let number_width = digits(scale).min(TICKS_WIDTH_MAX);
+        let after_bar = 1 + number_width + self.right_margin();
+        // Without its label, the bar would be taken for an election timer. So the number goes first.
+        let has_number = room >= LEASE_WIDTH_MIN + after_bar;
+        let label = if room > LEASE_WIDTH_MIN + after_bar { "lease " } else { "lease" };
+        pen.text(label, self.body_style);
+        let length = pen.room().saturating_sub(if has_number { after_bar } else { 0 });
+        let filled = |elapsed, steps| state.filled_steps(ticks_left, scale, elapsed, steps);
+        self.draw_bar(length, filled, self.body_style, pen);
+        if has_number {
+            pen.symbol(' ', self.body_style).number(
+                ticks_left,
+                number_width,
+                self.body_style.bold(),
+            );
+        }
+    }
+
+    /// Draws a bar of `length` columns. `filled` takes the elapsed fraction of a tick and a number of steps, and returns how
+    /// many of them are filled.
+    fn draw_bar(
+        &self,
+        length: u16,
+        filled: impl Fn(f64, u16) -> u16,
+        style: Style,
+        pen: &mut Pen<'_>,
+    ) {
+        let [whole, half, empty] =
+            if self.theme.is_ascii() { ['=', '-', '.'] } else { ['━', '╸', '─'] };
+        let halves = filled(self.view.clock.elapsed.unwrap_or(0.0), 2 * length);
+        let [bar_style, track_style] =
+            [style, self.theme.rule()].map(|it| self.body_style.patch(it));
+        pen.repeat(whole, halves / 2, bar_style).repeat(half, halves % 2, bar_style);
+        pen.repeat(empty, length - halves.div_ceil(2), track_style);
     }
 }

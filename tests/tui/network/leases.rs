@@ -1,0 +1,60 @@
+//! A leader's card shows its lease running down.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+
+const LEASE: &str = "set lease on; elect s1; settle; submit x=1; settle; heartbeat s1; flush";
+
+/// The filled half columns of the lease's bar, and the number after it, if there is room for one.
+fn bar(window: &mut TestWindow) -> (usize, Option<u64>) {
+    let shown = window.shown();
+    let rest = shown.split("lease").map(str::trim_start).find(|rest| rest.starts_with(['━', '╸']));
+    let rest = rest.unwrap_or_else(|| panic!("no lease bar in\n{shown}"));
+    let (bar, rest) = rest.split_at(rest.find(|it| !"━╸─".contains(it)).expect("the bar ends"));
+    let number = rest
+        .strip_prefix(' ')
+        .and_then(|rest| rest.get(..rest.find('\n')?)?.split_whitespace().next()?.parse().ok());
+    (2 * bar.matches('━').count() + bar.matches('╸').count(), number)
+}
+
+#[test]
+fn the_bar_reaches_its_end_when_reads_stop_being_answered_at_once() {
+    for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+        for (rate, ticks) in [("1", 8), ("0.5", 16), ("2", 4)] {
+            let mut window = after(3, LEASE).sized(width, height);
+            window.line(&format!("timeout s2 s3 99; isolate s1; clock s1 {rate}"));
+            let mut lengths = Vec::new();
+            for left in (1..=ticks).rev() {
+                let (length, number) = bar(&mut window);
+                assert!(
+                    number == Some(left) || (width, number) == (80, None),
+                    "{}",
+                    window.shown()
+                );
+                lengths.push(length);
+                window.line("read s1 x").sees("value 1 by lease").pass_ticks(1);
+            }
+            assert!(
+                lengths.iter().rev().is_sorted() && lengths[0] > 2 * lengths[lengths.len() - 1]
+            );
+            window.sees("no lease").line("read s1 x").sees("waits: has 0 replies");
+        }
+    }
+}
+
+#[test]
+fn without_leases_no_card_mentions_one() {
+    after(3, LEASE)
+        .line("set lease off")
+        .keys("s s s s")
+        .misses("no lease")
+        .misses("lease━")
+        .misses("lease ━");
+}
+
+#[test]
+fn the_alarm_of_a_stale_read_names_the_clock() {
+    let mut window = after(3, LEASE);
+    window.line("clock s1 0.1; isolate s1; until leaders >= 2; submit x=2 as two; until two = ok");
+    window.line("read s1 x").sees("clock ran slow").misses("all rules on");
+}
