@@ -89,7 +89,7 @@ impl Violation {
         }
         if !self.lease_faults().is_empty() {
             let faults = join_with("and", self.lease_faults());
-            clauses.push(format!("because a lease trusts clocks, but {faults}"));
+            clauses.push(format!("because the lease failed: {faults}"));
         }
         clauses.extend(self.start_doubt.map(|doubt| {
             let fault = match doubt {

@@ -80,7 +80,7 @@ impl Fact {
             Self::Rotted { damage: Damage::Zeros, .. } => "a sector of it holds zeros".into(),
             Self::Paused => "it keeps its memory, and messages to it wait".into(),
             Self::Resumed => "it now gets the messages that waited".into(),
-            Self::ClockSet { .. } => "Raft does not need clocks to agree".into(),
+            Self::ClockSet { .. } => "only leases need clocks to agree".into(),
             Self::SyncSwitched { on: true } => "all waiting writes are synced at once".into(),
             Self::SyncSwitched { on: false } => {
                 "its writes do not count until they are synced".into()

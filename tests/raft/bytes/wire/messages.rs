@@ -2,6 +2,9 @@
 
 use super::*;
 use crate::raft::bytes::snapshot::snapshot;
+use granary::ids::RequestId;
+use granary::transport::ReadGrant;
+use std::num::NonZeroU64;
 use std::sync::Arc;
 
 fn envelope(message: Message) -> Envelope {
@@ -51,6 +54,24 @@ fn golden() -> Vec<(Envelope, &'static str)> {
             reply(AppendOutcome::Refused { conflict_term: Term(2), conflict_first: Index(5) }),
             "32000000 ac108a5e 04 0100000000000000 0200000000000000 0300000000000000 \
              0800000000000000 00 0200000000000000 0500000000000000",
+        ),
+        (
+            envelope(Message::ReadIndex { request: RequestId(7) }),
+            "21000000 251c4df0 0d 0100000000000000 0200000000000000 0300000000000000 \
+             0700000000000000",
+        ),
+        (
+            envelope(Message::ReadIndexReply { request: RequestId(7), grant: None }),
+            "29000000 acbb716c 0e 0100000000000000 0200000000000000 0300000000000000 \
+             0700000000000000 0000000000000000",
+        ),
+        (
+            envelope(Message::ReadIndexReply {
+                request: RequestId(7),
+                grant: Some(ReadGrant { index: Index(9), round: NonZeroU64::MIN }),
+            }),
+            "31000000 62f82997 0e 0100000000000000 0200000000000000 0300000000000000 \
+             0700000000000000 0100000000000000 0900000000000000",
         ),
         (
             envelope(Message::TimeoutNow),
@@ -173,7 +194,7 @@ fn a_malformed_message_is_refused_with_the_offset_of_the_error() {
         (lengthy(39), error(DecodeKind::TrailingBytes, 47)),
         (lengthy(40), error(DecodeKind::BadChecksum, 4)),
         (framed(&head_of(0)), error(DecodeKind::UnknownKind(0), 8)),
-        (framed(&head_of(13)), error(DecodeKind::UnknownKind(13), 8)),
+        (framed(&head_of(15)), error(DecodeKind::UnknownKind(15), 8)),
         (framed(&head_of(255)), error(DecodeKind::UnknownKind(255), 8)),
         (framed(&[head_of(2), vec![2]].concat()), error(DecodeKind::NotYesOrNo(2), 33)),
         (framed(&[head_of(2), vec![1, 0]].concat()), error(DecodeKind::TrailingBytes, 34)),
