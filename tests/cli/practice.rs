@@ -95,7 +95,7 @@ fn a_lesson_can_be_named_by_its_number_wherever_it_can_be_named() {
         }
     }
     assert_eq!(output("lessons --guide challenge 2"), output("lessons --guide split-vote"));
-    assert!(run(&words("lessons --guide 40")).err.contains("type a number from 1 to 23"));
+    assert!(run(&words("lessons --guide 40")).err.contains("type a number from 1 to 24"));
 }
 
 #[test]

@@ -74,7 +74,7 @@ fn the_manual_counts_the_lessons_and_each_ends_with_what_to_remember() {
         assert!(last.is_some_and(|words| words.starts_with("To remember: ")), "{}", lesson.name);
     }
     let page = read_package_file(&manual("learn")).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(page.contains("Press **`L`** in the window: 23 lessons") && LESSONS.len() == 23);
+    assert!(page.contains("Press **`L`** in the window: 24 lessons") && LESSONS.len() == 24);
     assert!(page.contains("are fourteen challenges") && CHALLENGES.len() == 14);
 }
 

@@ -70,7 +70,7 @@ fn a_lesson_or_challenge_opens_by_words_from_its_name_or_title() {
 fn a_request_that_matches_no_lesson_or_several_says_what_to_type() {
     for (args, message) in [
         (&["lesson", "figure"][..], "several lessons match: 10 (figure-7), 11 (figure-8)."),
-        (&["lesson", "paxos"], "there is no lesson `paxos`; type a number from 1 to 23"),
+        (&["lesson", "paxos"], "there is no lesson `paxos`; type a number from 1 to 24"),
         (&["lesson", "?"], "there is no lesson `?`"),
         (&["challenge 99", "--print"], "there is no challenge `99`; type a number from 1 to 14"),
         (&["lessons", "--guide", "conflict"], "did you mean `log-conflict-repair`?"),

@@ -49,6 +49,7 @@ shipped![
     "one-way-leader",
     "stale-read",
     "too-soon-to-read",
+    "follower-read",
     "asked-twice",
     "too-far-behind",
     "late-snapshot",

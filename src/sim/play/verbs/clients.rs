@@ -81,7 +81,7 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; settle; submit x=5; settle; snapshot s1; expect s1 first=3 kv.x=5",
         action_form!(|nodes: NODES, last_index: LAST_INDEX| Action::Node(nodes, NodeAction::Snapshot(last_index)))),
     verb("read", &["read [s1] KEY [as NAME]"],
-        "Reads from the leader's store, once a majority has confirmed that it still leads.",
+        "Reads from the leader's store, once it knows that it still leads; with `followerreads`, from any store.",
         "elect s1; settle; submit x=5; settle; read x as seen; settle; expect seen = \"5\"", Form::Action(syntax!(
             |target: OPTIONAL_TARGET, key: KEY, name: AS_NAME| Instruction::Act {
                 action: Action::Submit(target, Request::Read { key }),
