@@ -50,6 +50,10 @@ impl RaftNode {
         }
         let round = self.round_for_heartbeats();
         for peer in self.peers().iter() {
+            // Otherwise the heartbeat would follow an entry whose term is no longer known.
+            if self.needs_snapshot(peer) {
+                self.send_snapshot(peer, effects);
+            }
             self.send_heartbeat(peer, round, effects);
         }
     }
