@@ -16,8 +16,10 @@ IGNORED_EVENTS = {
     # What a server made of a message. raft.tla decides that itself, and the reply and the state must agree with it.
     *("vote-denied", "vote-withheld", "vote-ignored", "follows", "already-held", "append-refused", "append-ignored"),
     *("acknowledged", "ack-ignored", "snapshot-ignored", "implausible", "request-ignored", "stranger-ignored"),
+    "promise-kept",
     # When and what to send. The messages themselves are checked.
     *("heartbeat", "backed-off", "retried", "window-full", "snapshot-sent", "read-waits", "read-proved"),
+    *("read-index-sent", "read-index-refused", "read-index-ignored"),
     # When to start an election, which a server of raft.tla may do at any time.
     *("prevote-granted", "prevote-denied", "prevote-counted", "prevote-withheld", "prevote-ignored"),
     *("campaign-refused", "transferring", "handed-over", "transfer-ended"),
@@ -31,7 +33,10 @@ IGNORED_EVENTS = {
 }
 
 # Events after which the message that was just delivered counts as lost.
-DISCARDING_EVENTS = {"implausible", "request-ignored", "stranger-ignored"}
+DISCARDING_EVENTS = {"implausible", "request-ignored", "promise-kept", "stranger-ignored"}
+
+# Messages that raft.tla does not have, and whose term their recipient adopts.
+TERM_ONLY_MESSAGES = {"timeout-now", "prevote-reply", "read-index", "read-index-reply"}
 
 # Requests that are answered once their entry is committed.
 LOGGED_VERBS = {"set", "del", "get", "learner", "promote", "add", "remove", "members"}
@@ -349,7 +354,7 @@ class Translator:
     def message_contents(self, sent: Record) -> tuple[str, Message]:
         """The type of a message in raft.tla, and the fields of that type."""
         kind = sent["detail"]
-        if kind in ("timeout-now", "prevote-reply") or sent["node"] not in self.servers:
+        if kind in TERM_ONLY_MESSAGES or sent["node"] not in self.servers:
             return "term-only", {}
         match kind:
             case "vote":

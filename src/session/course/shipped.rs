@@ -153,6 +153,10 @@ rule_plays![
     "removed-until-committed",
     "both-majorities",
     "joint-commits-first",
+    "lease-from-sending",
+    "promise-survives-restart",
+    "transfer-ends-lease",
+    "follower-applies-first",
 ];
 
 /// The titles under which saved sessions know plays that have been renamed, and their present names.

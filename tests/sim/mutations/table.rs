@@ -9,7 +9,7 @@ use granary::storage::DiskFlaw;
 
 /// One deliberate defect.
 pub struct Mutation {
-    /// Its number: `M1` to `M63` for rules, `S1` to `S7` for disks.
+    /// Its number: `M1` to `M67` for rules, `S1` to `S7` for disks.
     pub number: &'static str,
     /// The rule of the rulebook, or the flaw of the disk.
     pub word: &'static str,
@@ -93,6 +93,10 @@ pub const MUTATIONS: &[Mutation] = &[
     row("M56", "removed-until-committed", &["L1"], 0),
     row("M62", "both-majorities", &["commit-quorum", "elected-by-quorum"], 50),
     row("M63", "joint-commits-first", &["quorums-overlap"], 20),
+    row("M64", "lease-from-sending", &["linearizable"], 0),
+    row("M65", "promise-survives-restart", &["linearizable"], 0),
+    row("M66", "transfer-ends-lease", &["linearizable"], 0),
+    row("M67", "follower-applies-first", &["linearizable"], 20),
     row("S1", "skips-checksums", &["recovery-exact"], 200),
     row("S2", "cuts-at-damage", &["recovery-exact", "acknowledged-kept"], 200),
     row("S3", "keeps-torn-tail", &["recovery-exact"], 200),
