@@ -3,6 +3,7 @@
 //! Each run with a rule off is compared with the same run under all rules, to see whether the rejection comes at the
 //! first step that differs.
 
+use super::features;
 use super::schedule::{self, Changes, Run};
 use granary::node::{RuleName, Rules};
 
@@ -26,6 +27,7 @@ pub struct Tally {
 pub fn changes_for(rule: RuleName) -> Changes {
     match rule {
         RuleName::BothMajorities | RuleName::JointCommitsFirst => Changes::Joint,
+        _ if features::RULES.contains(&rule) => Changes::Features,
         _ => Changes::OneServer,
     }
 }

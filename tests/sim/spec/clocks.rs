@@ -1,5 +1,6 @@
 //! Timers for heartbeats and retries. The specification keeps its own, and reads only each server's clock from the simulator.
 
+use super::sending::{self, Occasion};
 use super::state::{Role, Server, Spec, Verdict};
 use super::{disk, elections};
 use granary::cluster::ClusterView;
@@ -12,6 +13,7 @@ pub fn advance(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
         let ticks = seen.local_ticks() - s.clock;
         s.clock += ticks;
         s.has_ticked = ticks > 0;
+        s.is_heartbeat_rescheduled &= !s.has_ticked;
         for tick in 1..=ticks {
             let has_timed_out = s.timer.is_some_and(|(left, _)| left <= tick);
             let is_due = match s.role {
@@ -31,24 +33,36 @@ pub fn advance(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
     Ok(())
 }
 
-/// With pipelining, all followers get a heartbeat at every interval. Without, those do that have been sent nothing for an
-/// interval. Returns whether heartbeats are due.
+/// With pipelining or leases, all followers get a heartbeat at every interval. Without pipelining, a follower that has been
+/// sent nothing for an interval gets what it lacks, or else, without leases, a heartbeat. Returns whether anything is due.
 fn tick_leader(s: &mut Server) -> bool {
     let interval = s.settings.heartbeat_ticks;
-    if s.is_pipelining {
-        s.idle_ticks += 1;
-        s.duties.heartbeats_to = (s.idle_ticks >= interval).then(|| s.peers().collect());
-    } else {
-        let mut peers = BTreeSet::new();
+    s.idle_ticks += 1;
+    let mut idle_peers = BTreeSet::new();
+    if !s.is_pipelining {
         for (peer, follower) in &mut s.followers {
             follower.idle_ticks += 1;
             if follower.idle_ticks >= interval {
-                peers.insert(*peer);
+                idle_peers.insert(*peer);
             }
         }
-        s.duties.heartbeats_to = (!peers.is_empty()).then_some(peers);
     }
-    s.duties.heartbeats_to.is_some()
+    if !s.is_pipelining && !s.settings.lease {
+        s.duties.heartbeats_to = (!idle_peers.is_empty()).then_some(idle_peers);
+        return s.duties.heartbeats_to.is_some();
+    }
+    for peer in idle_peers {
+        if sending::has_something_to_retry(s, peer) {
+            s.duties.occasion = Some(Occasion::RetryTimers);
+        } else {
+            s.followers.entry(peer).and_modify(|follower| follower.idle_ticks = 0);
+        }
+    }
+    if s.idle_ticks >= interval {
+        s.idle_ticks = 0;
+        s.duties.heartbeats_to = Some(s.peers().collect());
+    }
+    s.duties.heartbeats_to.is_some() || s.duties.occasion.is_some()
 }
 
 /// A candidate asks again at every interval after its first requests have left (§5.1). Returns whether it must ask now.

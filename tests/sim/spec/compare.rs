@@ -3,7 +3,7 @@
 //! This catches anything that the engine does without an event.
 
 use super::state::{Ballot, Entry, Image, Role, Server, Spec, Timer, Verdict, place};
-use super::{disk, elections, members, prevote};
+use super::{disk, elections, leases, members, prevote};
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::NodeId;
 use granary::log::{Entry as LogEntry, HardState};
@@ -29,6 +29,7 @@ pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &[u64]) -> Ver
         is_same_standing(s, seen)?;
         is_same_progress(s, seen)?;
         prevote::is_true_of_silence(s, seen)?;
+        leases::is_same(s, seen)?;
         if touched.contains(&s.id) {
             is_same_content(s, seen)?;
         }
@@ -169,7 +170,8 @@ fn is_same_progress(s: &Server, seen: NodeView<'_>) -> Verdict {
     );
     let every = s.settings.heartbeat_ticks;
     demand!(
-        seen.ticks_since_heartbeat().is_none_or(|silent| silent < every),
+        s.is_heartbeat_rescheduled
+            || seen.ticks_since_heartbeat().is_none_or(|silent| silent < every),
         "s{} leads and was silent for more than {every} ticks",
         s.id
     );

@@ -4,7 +4,7 @@
 //! A save is stored as the whole state that it leads to, so every check is a comparison of states.
 
 use super::state::{Ballot, Disk, Entry, Image, Needs, Owed, Packet, Server, Verdict, place};
-use super::{commit, reads};
+use super::{commit, leases, reads};
 use granary::cluster::event::{ArmedCrash, CrashKind, Outcome, Refusal, UnknownReason};
 use std::collections::BTreeSet;
 
@@ -146,6 +146,7 @@ pub fn restart(
         s.disk.synced
     );
     (s.up, s.life, s.timer_earned) = (true, life, true);
+    leases::make_promise(s, None);
     s.disk.synced = found.clone();
     (s.disk.synced_save, s.disk.replaced_in) = (0, 0);
     s.disk.torn = false;

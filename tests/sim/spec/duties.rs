@@ -2,8 +2,8 @@
 //!
 //! This is the converse of each rule: doing nothing wrong is not enough.
 
-use super::state::{Role, Server, Spec, Verdict};
-use super::{disk, joint, sending};
+use super::state::{Role, Server, Spec, Verdict, WaitingRead};
+use super::{disk, follower_reads, joint, reads, sending};
 
 /// Checks at the end of a step that no obligation is left.
 pub fn are_done(spec: &mut Spec) -> Verdict {
@@ -24,6 +24,7 @@ pub fn are_done(spec: &mut Spec) -> Verdict {
             is_led(s)?;
             joint::is_ended_if_due(s)?;
             is_committed_and_applied(s)?;
+            follower_reads::are_ended_if_due(s)?;
         }
     }
     for request in &spec.open {
@@ -113,14 +114,12 @@ fn is_committed_and_applied(s: &Server) -> Verdict {
         s.own_match,
         disk::durable_through(s)
     );
-    let next = s.reads.waiting.first();
-    let has_committed = s.memory.term_at(s.commit) == Some(s.term());
-    let may_be_answered = |round: u64| {
-        let answered = s.reads.answered.iter().filter(|(_, last)| **last >= round);
-        s.is_majority(&s.with_itself(answered.map(|(id, _)| *id)))
+    let must_wait = |read: &WaitingRead| match read.start {
+        None => !reads::knows_what_is_committed(s),
+        Some((round, _)) => !reads::has_majority(s, round),
     };
     demand!(
-        next.is_none_or(|(_, round)| round.map_or(!has_committed, |round| !may_be_answered(round))),
+        s.reads.waiting.first().is_none_or(must_wait),
         "s{} could answer the first of {:?}",
         s.id,
         s.reads

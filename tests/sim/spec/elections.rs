@@ -7,6 +7,7 @@ use super::majority;
 use super::members;
 use super::prevote;
 use super::state::{Body, Follower, Needs, Packet, Reads, Role, Server, Verdict};
+use super::switches::checks_quorum;
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
 use granary::node::event::{
@@ -37,7 +38,7 @@ pub fn campaign(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
     );
     is_own_end(s, last)?;
     (s.memory.term, s.memory.vote) = (term, None);
-    (s.role, s.leader, s.leader_heard) = (Role::Candidate, None, None);
+    (s.role, s.leader) = (Role::Candidate, None);
     s.votes.clear();
     s.duties.vote_for_itself = true;
     s.timer_earned = true;
@@ -48,6 +49,7 @@ pub fn campaign(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
 /// timer must have been near its end when last seen, and not been reset since.
 pub fn timed_out(s: &mut Server, why: CampaignCause, by_hand: bool) -> Verdict {
     s.is_asked_to_lead = matches!(why, CampaignCause::Transfer { .. });
+    s.overrides_leader = s.is_asked_to_lead && checks_quorum(s);
     if let CampaignCause::Transfer { from } = why {
         demand!(s.heard(from.0)?.body == Body::TimeoutNow, "{from} did not ask s{}", s.id);
         s.settle();
@@ -102,7 +104,7 @@ pub fn ask_for_votes(s: &mut Server) {
         let body = Body::Ask {
             last_index: s.memory.last_index(),
             last_term: s.memory.last_term(),
-            in_transfer: s.is_asked_to_lead && s.settings.checkquorum,
+            in_transfer: s.overrides_leader,
         };
         owe_with_vote(s, peer, body);
     }
@@ -294,7 +296,7 @@ pub fn adopt_term(s: &mut Server, [from, to]: [u64; 2], by: u64, kind: MessageKi
     demand!(kind != MessageKind::PreVote, "s{} adopts a term that nobody is in yet", s.id);
     prevote::may_consider(s, &packet.body)?;
     (s.memory.term, s.memory.vote) = (to, None);
-    (s.leader, s.leader_heard) = (None, None);
+    s.leader = None;
     s.votes.clear();
     s.duties.step_down = s.role != Role::Follower;
     Ok(())
@@ -457,5 +459,7 @@ pub fn kind_of(body: &Body) -> MessageKind {
         Body::WouldVote { .. } => MessageKind::PreVoteReply,
         Body::Snapshot { .. } => MessageKind::Snapshot,
         Body::Installed { .. } => MessageKind::SnapshotReply,
+        Body::AskIndex { .. } => MessageKind::ReadIndex,
+        Body::Index { .. } => MessageKind::ReadIndexReply,
     }
 }

@@ -24,8 +24,11 @@ mod compare;
 mod disk;
 mod duties;
 mod elections;
+mod features;
+mod follower_reads;
 mod ids;
 mod joint;
+mod leases;
 mod majority;
 mod members;
 mod network;
@@ -40,6 +43,7 @@ mod schedule;
 mod sending;
 mod snapshots;
 mod state;
+mod switches;
 mod traffic;
 mod transfer;
 
@@ -66,23 +70,32 @@ const NEVER: &[&str] =
 
 #[test]
 fn every_event_of_random_runs_is_accepted() {
-    assert_every_kind_but(NEVER, accepted_runs(Rules::ALL, Changes::OneServer));
+    let kinds = accepted_runs(Rules::ALL, Changes::OneServer);
+    assert_every_kind_but(&[NEVER, features::EVENTS].concat(), kinds);
 }
 
 #[test]
 fn every_event_of_random_runs_without_pipelining_is_accepted() {
     let kinds = accepted_runs(Setup::paper().rules, Changes::OneServer);
-    assert_every_kind_but(&[NEVER, &["window-full"]].concat(), kinds);
+    assert_every_kind_but(&[NEVER, features::EVENTS, &["window-full"]].concat(), kinds);
 }
 
 #[test]
 fn every_event_of_random_runs_with_joint_consensus_is_accepted() {
-    assert_every_joint_situation(accepted_runs(Rules::ALL, Changes::Joint));
+    assert_every_situation(joint::SITUATIONS, accepted_runs(Rules::ALL, Changes::Joint));
 }
 
 #[test]
 fn every_event_of_random_runs_with_joint_consensus_and_without_pipelining_is_accepted() {
-    assert_every_joint_situation(accepted_runs(Setup::paper().rules, Changes::Joint));
+    assert_every_situation(joint::SITUATIONS, accepted_runs(Setup::paper().rules, Changes::Joint));
+}
+
+#[test]
+fn every_event_of_random_runs_with_leases_follower_reads_and_switches_is_accepted() {
+    for rules in [Rules::ALL, Setup::paper().rules] {
+        let kinds = accepted_runs(rules, Changes::Features);
+        assert_every_situation(&[features::EVENTS, features::SITUATIONS].concat(), kinds);
+    }
 }
 
 fn assert_every_kind_but(never: &[&str], kinds: Option<BTreeSet<&str>>) {
@@ -92,9 +105,9 @@ fn assert_every_kind_but(never: &[&str], kinds: Option<BTreeSet<&str>>) {
     assert_eq!(missing, never.iter().copied().collect(), "never seen");
 }
 
-fn assert_every_joint_situation(kinds: Option<BTreeSet<&str>>) {
+fn assert_every_situation(situations: &[&str], kinds: Option<BTreeSet<&str>>) {
     let Some(kinds) = kinds else { return };
-    let missing: Vec<_> = joint::SITUATIONS.iter().filter(|it| !kinds.contains(*it)).collect();
+    let missing: Vec<_> = situations.iter().filter(|it| !kinds.contains(*it)).collect();
     assert!(missing.is_empty(), "never seen: {missing:?}");
 }
 
@@ -152,6 +165,12 @@ fn runs_without_pipelining_and_any_one_rule_are_rejected_where_they_first_go_wro
 fn runs_without_a_rule_of_joint_consensus_are_rejected_where_they_first_go_wrong() {
     let names = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
     assert_broken_rules_are_rejected(Rules::ALL, names.into_iter());
+}
+
+/// The short form of those tests may skip these too.
+#[test]
+fn runs_without_a_rule_of_leases_or_follower_reads_are_rejected_where_they_first_go_wrong() {
+    assert_broken_rules_are_rejected(Rules::ALL, features::RULES.into_iter());
 }
 
 /// Without pipelining, an append that matches also replaces the conflicting entries, so random runs do not need this rule.

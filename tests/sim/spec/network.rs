@@ -7,7 +7,7 @@
 use super::elections::shows_leader;
 use super::ids::Ids;
 use super::state::{Body, Packet, Received, Server, Spec, Verdict};
-use super::{sending, snapshots};
+use super::{follower_reads, leases, sending, snapshots};
 use granary::cluster::ClusterView;
 use granary::cluster::event::{ArmedCrash, Loss, MessageSummary};
 use granary::ids::NodeId;
@@ -53,10 +53,20 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
         MessageSummary::SnapshotReply(match_index) => {
             Body::Installed { match_index: match_index.0 }
         }
+        MessageSummary::ReadIndex(request) => Body::AskIndex { request: request.0 },
+        MessageSummary::ReadIndexReply { request, index } => {
+            Body::Index { request: request.0, index: index.map(|index| index.0) }
+        }
         other => panic!("the second Raft does not know {other:?}"),
     };
     let round = match brief {
         MessageSummary::RoundReply { round, .. } => round,
+        // The event omits this round, but `is_as_sent` checks it.
+        MessageSummary::ReadIndexReply { .. } => s
+            .owed
+            .iter()
+            .find(|owed| owed.packet.body == answer)
+            .map_or(0, |owed| owed.packet.round),
         _ => 0,
     };
     let packet = Packet { from: s.id, to, term, body: answer, round };
@@ -104,7 +114,10 @@ pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
         s.up && !s.paused && s.received.is_none(),
         "m{number} arrives at s{to}, which cannot hear it"
     );
-    s.hears_now = shows_leader(&packet.body) && packet.term >= s.term();
+    if shows_leader(&packet.body) && packet.term >= s.term() {
+        s.heard_at = s.clock;
+        leases::make_promise(s, Some(from));
+    }
     let is_of_its_term = packet.term == s.term();
     if let Some(follower) = s.followers.get_mut(&from).filter(|_| is_of_its_term) {
         // Only a reply shows that the follower hears its leader.
@@ -115,7 +128,8 @@ pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
             *last = packet.round.max(*last);
         }
     }
-    s.received = Some(Received { packet, settled: false });
+    let replied_read = follower_reads::take_reply(s, &packet);
+    s.received = Some(Received { packet, settled: false, replied_read });
     Ok(())
 }
 
@@ -194,14 +208,16 @@ fn packet_of(envelope: &Envelope) -> Packet {
         Message::InstallSnapshotReply { match_index } => {
             Body::Installed { match_index: match_index.0 }
         }
+        Message::ReadIndex { request } => Body::AskIndex { request: request.0 },
+        Message::ReadIndexReply { request, grant } => {
+            Body::Index { request: request.0, index: grant.map(|grant| grant.index.0) }
+        }
         other => panic!("the second Raft does not know {other:?}"),
     };
-    let round = if let Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } =
-        envelope.message
-    {
-        round
-    } else {
-        0
+    let round = match envelope.message {
+        Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } => round,
+        Message::ReadIndexReply { grant: Some(grant), .. } => grant.round.get(),
+        _ => 0,
     };
     Packet { from: envelope.from.0, to: envelope.to.0, term: envelope.term.0, body, round }
 }

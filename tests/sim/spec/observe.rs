@@ -6,11 +6,11 @@ use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
 use super::{
     clocks, commit, compare, disk, duties, elections, joint, members, network, prevote, reads,
-    replication, sending, snapshots, transfer,
+    replication, sending, snapshots, switches, transfer,
 };
 use granary::cluster::action::{Cut, Heal, Request};
 use granary::cluster::event::{Cause, CrashKind, Outcome, Refusal};
-use granary::cluster::settings::NetworkSettings;
+
 use granary::cluster::{ClusterEvent, ClusterView, Fact, Setup};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::wire;
@@ -194,12 +194,7 @@ impl Spec {
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. } => {}
             Fact::Set(setting) => {
-                for s in self.servers.values_mut() {
-                    let range = s.settings.election_ticks;
-                    setting.put_into(&mut s.settings, &mut NetworkSettings::default(), &mut 0);
-                    let is_other = range != s.settings.election_ticks;
-                    s.timer_earned |= is_other && s.up && s.role != Role::Leader;
-                }
+                self.servers.values_mut().for_each(|s| switches::switch(s, *setting));
             }
             fact => return Err(format!("no server is named by {fact:?}")),
         }
@@ -265,7 +260,9 @@ impl Spec {
             return verdict;
         }
         let s = node.and_then(|node| self.servers.get_mut(&node));
-        if let Some(verdict) = reads::answer(s, request, &asked, outcome) {
+        let is_new = self.open.contains(&request);
+        if let Some(verdict) = reads::answer(s, (request, is_new), &asked, outcome) {
+            self.open.remove(&request);
             return verdict;
         }
         let leads = |s: &&Server| s.up && s.role == Role::Leader;
@@ -355,12 +352,17 @@ impl Spec {
             | Event::PrevoteCounted { .. }
             | Event::PrevoteWithheld { .. }
             | Event::PrevoteIgnored { .. }
-            | Event::RequestIgnored { .. } => prevote::event(s, event, cause == Cause::Hand),
+            | Event::RequestIgnored { .. }
+            | Event::PromiseKept { .. } => prevote::event(s, event, cause == Cause::Hand),
             Event::Compacted { .. }
             | Event::SnapshotSent { .. }
             | Event::Installed { .. }
             | Event::SnapshotIgnored { .. } => snapshots::event(s, event, cause == Cause::Hand),
-            Event::ReadWaits { .. } | Event::ReadProved { .. } => {
+            Event::ReadWaits { .. }
+            | Event::ReadProved { .. }
+            | Event::ReadIndexSent { .. }
+            | Event::ReadIndexRefused { .. }
+            | Event::ReadIndexIgnored { .. } => {
                 reads::event(s, event, reads::new_read(cause, &mut self.open))
             }
             other => panic!("the second Raft does not know {other:?}"),

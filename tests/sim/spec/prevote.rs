@@ -2,8 +2,9 @@
 
 use super::elections::{self, ToldVotes, owe_with_term};
 use super::ids::Ids;
-use super::majority;
 use super::state::{Body, Role, Server, Verdict};
+use super::switches::checks_quorum;
+use super::{leases, majority};
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
 use granary::node::Event;
@@ -12,6 +13,9 @@ use granary::node::rules::prevote::LeaderContact;
 
 /// An upper bound on a clock's ticks between two observations.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
+
+/// The ticks that a leader may take to notice that its quorum or its timeout has changed.
+pub const GRACE_TICKS: u8 = 2;
 
 pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
     match *event {
@@ -22,7 +26,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
         Event::PrevoteGranted { to, term, mine, theirs } => {
             let shown = asked_about(s, to.0, term.0)?;
             elections::is_own_end(s, mine)?;
-            let may_grant = term.0 > s.term() && !hears_leader(s);
+            let may_grant = term.0 > s.term() && !is_bound(s);
             let is_shown = shown == (theirs.index.0, theirs.term.0);
             demand!(
                 may_grant && is_shown && elections::is_up_to_date(shown, s),
@@ -38,6 +42,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
             let is_true = match why {
                 PrevoteDenial::OldTerm { mine } => mine.0 == s.term() && term.0 <= mine.0,
                 PrevoteDenial::HearsLeader(heard) => is_heard(s, heard),
+                PrevoteDenial::Promised(promise) => leases::is_its_promise(s, promise),
                 PrevoteDenial::LogBehind { .. } => !elections::is_up_to_date(shown, s),
                 other => panic!("the second Raft does not know {other:?}"),
             };
@@ -80,17 +85,10 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
             Ok(())
         }
         Event::RequestIgnored { from, term, heard } => {
-            let packet = s.heard(from.0)?;
-            demand!(
-                s.settings.checkquorum
-                    && packet.term == term.0
-                    && matches!(packet.body, Body::Ask { in_transfer: false, .. })
-                    && is_heard(s, heard),
-                "s{} ignored a request of {from}, but hears no leader",
-                s.id
-            );
-            s.settle();
-            Ok(())
+            ignore_request(s, from.0, term.0, is_heard(s, heard))
+        }
+        Event::PromiseKept { from, term, promise } => {
+            ignore_request(s, from.0, term.0, leases::is_its_promise(s, promise))
         }
         ref other => Err(format!("{other:?} is not about pre-votes")),
     }
@@ -154,24 +152,45 @@ fn answer(s: &mut Server, to: u64, asked: u64, granted: bool) {
     owe_with_term(s, to, Body::WouldVote { asked, granted });
 }
 
-/// Whether a server leads, or has heard the leader of its term within the shortest election timeout.
-pub fn hears_leader(s: &Server) -> bool {
-    s.role == Role::Leader || s.leader_heard.is_some()
+fn ignore_request(s: &mut Server, from: u64, term: u64, has_true_reason: bool) -> Verdict {
+    let packet = s.heard(from)?;
+    demand!(
+        checks_quorum(s)
+            && packet.term == term
+            && matches!(packet.body, Body::Ask { in_transfer: false, .. })
+            && has_true_reason,
+        "s{} ignored a request of s{from}, but has no such reason",
+        s.id
+    );
+    s.settle();
+    Ok(())
+}
+
+/// The ticks since a follower heard the leader of its term, if that was within the shortest election timeout.
+fn leader_heard(s: &Server) -> Option<u64> {
+    let ago = s.clock - s.heard_at;
+    let follows = s.role == Role::Follower && s.leader.is_some();
+    (follows && ago < s.settings.election_ticks_min()).then_some(ago)
+}
+
+/// Whether a server must not help a candidate: it leads, hears a leader, or has made a promise.
+fn is_bound(s: &Server) -> bool {
+    s.role == Role::Leader || leader_heard(s).is_some() || leases::promise(s).is_some()
 }
 
 fn is_heard(s: &Server, heard: LeaderContact) -> bool {
     if s.role == Role::Leader {
         return heard == LeaderContact { leader: granary::ids::NodeId(s.id), ago: 0 };
     }
-    s.leader == Some(heard.leader.0) && s.leader_heard == Some(heard.ago)
+    s.leader == Some(heard.leader.0) && leader_heard(s) == Some(heard.ago)
 }
 
 /// With check-quorum, a server that hears a leader ignores vote requests, except those of a leadership transfer.
 pub fn may_consider(s: &Server, body: &Body) -> Verdict {
     let is_request = matches!(body, Body::Ask { in_transfer: false, .. });
     demand!(
-        !(s.settings.checkquorum && is_request && hears_leader(s)),
-        "s{} considers a request for its vote, but hears a leader",
+        !(checks_quorum(s) && is_request && is_bound(s)),
+        "s{} considers a request for its vote, but hears a leader or has made a promise",
         s.id
     );
     Ok(())
@@ -193,7 +212,7 @@ pub fn loses_quorum(
     });
     let counted = s.with_itself(heard.iter().map(|peer| peer.0));
     demand!(
-        s.settings.checkquorum
+        checks_quorum(s)
             && s.role == Role::Leader
             && is_true
             && heard.iter().all(|peer| s.voters.contains(&peer.0))
@@ -212,23 +231,10 @@ pub fn loses_quorum(
 pub fn is_true_of_silence(s: &mut Server, seen: granary::cluster::NodeView<'_>) -> Verdict {
     let Some(raft) = seen.raft() else { return Ok(()) };
     let within = s.settings.election_ticks_min();
-    let now = raft.hears_leader().filter(|_| s.role != Role::Leader).map(|heard| heard.ago);
-    let before = std::mem::replace(&mut s.leader_heard, now);
-    let is_true = match (s.hears_now && s.leader.is_some(), before, now) {
-        (true, _, now) => now == Some(0),
-        (false, Some(before), Some(now)) => {
-            (before..=before + TICKS_BETWEEN_LOOKS_MAX).contains(&now)
-        }
-        (false, Some(before), None) => {
-            s.leader.is_none()
-                || s.role == Role::Leader
-                || before + TICKS_BETWEEN_LOOKS_MAX >= within
-        }
-        (false, None, now) => now.is_none(),
-    };
-    demand!(is_true, "s{} heard its leader {before:?} ticks ago, and now {now:?}", s.id);
-    s.hears_now = false;
-    if s.role != Role::Leader || !s.settings.checkquorum {
+    let shown = raft.hears_leader().filter(|_| s.role != Role::Leader).map(|heard| heard.ago);
+    let known = leader_heard(s);
+    demand!(shown == known, "s{} heard its leader {shown:?} ticks ago, not {known:?}", s.id);
+    if s.role != Role::Leader || !checks_quorum(s) {
         return Ok(());
     }
     let (mut heard, mut has_ticked) = (Ids::from_iter([s.id]), false);
@@ -249,7 +255,7 @@ pub fn is_true_of_silence(s: &mut Server, seen: granary::cluster::NodeView<'_>) 
         has_ticked |= now > least;
     }
     if s.judged.0 != s.sets() {
-        s.judged = (s.sets().to_vec(), 2);
+        s.judged = (s.sets().to_vec(), GRACE_TICKS);
     }
     let still = &mut s.judged.1;
     let waits = *still > 0;

@@ -3,7 +3,7 @@
 //! The same seed gives the same run. With a rule off it gives the same actions, so any difference is due to that rule.
 
 use super::state::{Spec, Verdict};
-use super::{compare, joint};
+use super::{compare, features, joint};
 use crate::support::loops::LoopGuard;
 use granary::cluster::action::{
     Action, Cut, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
@@ -30,13 +30,15 @@ const LARGE: usize = 2000;
 /// This many identical timeouts cannot be chance.
 const DRAWS_MIN: usize = 12;
 
-/// How a run changes its members.
+/// What a run changes besides its faults.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Changes {
     /// Some runs change one server at a time.
     OneServer,
     /// Every run asks for new sets of voters, and some also change one server at a time.
     Joint,
+    /// Every run switches settings and reads at any server. Half of them are also like `Joint`.
+    Features,
 }
 
 /// A cluster and the specification that follows it.
@@ -65,7 +67,12 @@ impl CheckedCluster {
             guard.count();
             let events = &self.buffer.events;
             self.trail.push(self.cluster.trace_hash());
-            let situations = events.iter().filter_map(|it| joint::situation(&self.spec, it));
+            let situations = events
+                .iter()
+                .flat_map(|it| {
+                    [joint::situation(&self.spec, it), features::situation(&self.spec, it)]
+                })
+                .flatten();
             for word in events.iter().map(|it| it.fact.word()).chain(situations) {
                 if !self.kinds.contains(&word) {
                     self.kinds.push(word);
@@ -85,13 +92,16 @@ pub struct Run {
     pub events: u64,
     /// The hash of all events after each step.
     pub trail: Vec<TraceHash>,
-    /// The kinds of events that occurred, and those of [`joint::SITUATIONS`].
+    /// The kinds of events that occurred, and those of [`joint::SITUATIONS`] and [`features::SITUATIONS`].
     pub kinds: Vec<&'static str>,
 }
 
 pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
     let mut rng = SeededRng::new(seed, Purpose::Network, 998, 0);
-    let setup = some_setup(rules, seed, &mut rng);
+    let mut setup = some_setup(rules, seed, &mut rng);
+    if changes == Changes::Features {
+        (setup.node.lease, setup.node.follower_reads) = (rng.percent(70), rng.percent(70));
+    }
     let mut watched = CheckedCluster::new(&setup);
     let verdict = act_at_random(&mut watched, changes, &mut rng);
     Run {
@@ -109,13 +119,24 @@ fn act_at_random(watched: &mut CheckedCluster, changes: Changes, rng: &mut Seede
     }
     let (is_turmoil, has_large_values) = (rng.percent(30), rng.percent(10));
     let changes_members = rng.percent(40);
+    let changes_voters =
+        changes == Changes::Joint || changes == Changes::Features && rng.percent(50);
     for number in 0..ACTIONS {
         let nodes = watched.cluster.view().node_count() as u64;
         if changes_members && rng.percent(12) {
             watched.act(&change_members(nodes, rng))?;
         }
-        if changes == Changes::Joint && rng.percent(20) {
+        if changes_voters && rng.percent(20) {
             change_voters(watched, rng)?;
+        }
+        if changes == Changes::Features {
+            if number % 20 == 5 && nodes < SERVERS_MAX {
+                let change = MemberChange { what: ChangeKind::Learner, node: NodeId(nodes + 1) };
+                watched.act(&Action::Submit(RequestTarget::Leader, Request::Members(change)))?;
+            }
+            for action in features::some_actions(nodes, rng) {
+                watched.act(&action)?;
+            }
         }
         let value = format!("v{number}").repeat(if has_large_values { LARGE } else { 1 });
         let action = if is_turmoil && rng.percent(70) {

@@ -8,19 +8,24 @@
 //! | new entries, or a current rejection | batches, until the window is full | one batch |
 //! | a success | the same | one batch, if `nextIndex` rose and entries were held back |
 //! | a heartbeat | an empty append | one batch, which may be empty |
+//!
+//! A round is carried only by an empty append. With leases, each heartbeat has one.
 
-use super::joint;
 use super::state::{Body, Follower, Packet, Role, Server, Verdict, place};
+use super::{joint, leases};
 use crate::support::loops::LoopGuard;
 use granary::cluster::Fact;
 use granary::node::Event;
 use granary::node::event::JointStep;
+use std::collections::BTreeSet;
 
 /// The reason that a leader is about to send entries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Occasion {
     Appended,
     ReplyFrom(u64),
+    /// With leases and without pipelining: some followers have been sent no entries for a heartbeat interval.
+    RetryTimers,
 }
 
 /// Predicts the messages for a pending occasion, if this fact shows that the leader has got as far as sending.
@@ -51,6 +56,14 @@ pub fn predict(s: &mut Server) {
         None => return,
         Some(Occasion::Appended) => s.followers.keys().copied().collect(),
         Some(Occasion::ReplyFrom(peer)) => vec![peer],
+        Some(Occasion::RetryTimers) => {
+            let interval = s.settings.heartbeat_ticks;
+            let idle = s.followers.iter().filter(|(_, follower)| follower.idle_ticks >= interval);
+            for peer in idle.map(|(peer, _)| *peer).collect::<Vec<_>>() {
+                queue_retry(s, peer);
+            }
+            return;
+        }
     };
     for peer in peers {
         if needs_snapshot(s, peer) {
@@ -77,6 +90,7 @@ pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
         s.id,
         s.role
     );
+    leases::renew(s);
     if s.duties.heartbeats_to.is_none() && !s.duties.farewells.is_empty() {
         joint::release_outgoing(s);
         return Ok(());
@@ -84,28 +98,62 @@ pub fn heartbeat(s: &mut Server, term: u64, by_hand: bool) -> Verdict {
     let is_retiring = !s.is_voter() && s.changed_at <= s.commit;
     let peers = match s.duties.heartbeats_to.take() {
         Some(peers) => peers,
-        None if is_retiring || by_hand && !s.has_ticked => s.peers().collect(),
+        None if is_retiring || by_hand && !s.has_ticked => {
+            s.idle_ticks = 0;
+            s.peers().collect()
+        }
         None => return Err(format!("s{} sends heartbeats that are not due", s.id)),
     };
-    s.idle_ticks = 0;
+    if s.has_ticked && s.settings.lease && !s.is_pipelining {
+        renew_beside_retries(s, peers);
+        return Ok(());
+    }
     for peer in peers {
         queue_heartbeat(s, peer);
     }
     Ok(())
 }
 
+/// The heartbeats for a lease have their own timer. They neither cause a retry nor postpone one.
+fn renew_beside_retries(s: &mut Server, peers: BTreeSet<u64>) {
+    predict(s);
+    for peer in peers {
+        if needs_snapshot(s, peer) {
+            queue_snapshot(s, peer);
+        }
+        let packet = Packet {
+            from: s.id,
+            to: peer,
+            term: s.term(),
+            body: empty_append(s, peer),
+            round: s.reads.round,
+        };
+        s.duties.messages.push(packet);
+    }
+}
+
 pub fn queue_heartbeat(s: &mut Server, peer: u64) {
-    let is_reading = s.reads.waiting.iter().any(|(_, round)| round.is_some());
-    if needs_snapshot(s, peer) || !s.is_pipelining && s.followers[&peer].installing {
+    let has_round = s.settings.lease || s.reads.waiting.iter().any(|read| read.start.is_some());
+    let has_retry = has_something_to_retry(s, peer);
+    if has_retry {
+        queue_retry(s, peer);
+    }
+    if has_round || !has_retry {
+        queue(s, peer, empty_append(s, peer), if has_round { s.reads.round } else { 0 });
+    }
+}
+
+pub fn has_something_to_retry(s: &Server, peer: u64) -> bool {
+    needs_snapshot(s, peer)
+        || !s.is_pipelining && (s.followers[&peer].installing || lacks_entries(s, peer))
+}
+
+fn queue_retry(s: &mut Server, peer: u64) {
+    if needs_snapshot(s, peer) || s.followers[&peer].installing {
         queue_snapshot(s, peer);
-    } else if !s.is_pipelining && lacks_entries(s, peer) {
+    } else {
         expect_report_if_resent(s, peer);
         queue_batch(s, peer);
-    } else if !is_reading {
-        queue_empty_append(s, peer, 0);
-    }
-    if is_reading {
-        queue_empty_append(s, peer, s.reads.round);
     }
 }
 
@@ -167,10 +215,10 @@ fn queue_batch(s: &mut Server, peer: u64) {
 }
 
 /// While a snapshot is unanswered, an empty append asks about the snapshot's last entry.
-fn queue_empty_append(s: &mut Server, peer: u64, round: u64) {
+fn empty_append(s: &Server, peer: u64) -> Body {
     let follower = &s.followers[&peer];
     let prev_index = if follower.installing { follower.sent_through } else { follower.next - 1 };
-    queue(s, peer, append(s, prev_index, prev_index), round);
+    append(s, prev_index, prev_index)
 }
 
 pub fn queue_snapshot(s: &mut Server, peer: u64) {

@@ -130,6 +130,15 @@ pub enum Body {
     Installed {
         match_index: u64,
     },
+    /// A follower asks for a read index, for this request of its client.
+    AskIndex {
+        request: u64,
+    },
+    /// The read index, or `None` for a refusal.
+    Index {
+        request: u64,
+        index: Option<u64>,
+    },
 }
 
 /// A message with its address.
@@ -139,7 +148,7 @@ pub struct Packet {
     pub to: u64,
     pub term: u64,
     pub body: Body,
-    /// The read round of a heartbeat or its reply, or 0.
+    /// The round of a heartbeat, of its reply or of a read index, or 0.
     pub round: u64,
 }
 
@@ -168,6 +177,8 @@ pub struct Received {
     pub packet: Packet,
     /// Whether an event has reported its outcome.
     pub settled: bool,
+    /// The read at this follower that has been waiting for it.
+    pub replied_read: Option<u64>,
 }
 
 /// A disk: the synced state, and the writes that may or may not survive a crash.
@@ -224,10 +235,40 @@ pub struct Reads {
     pub round: u64,
     /// The last round that each follower has answered.
     pub answered: BTreeMap<u64, u64>,
-    /// Each request and the round that it waits for, oldest first.
-    pub waiting: Vec<(u64, Option<u64>)>,
+    /// The leader's clock when it sent each round that can support a lease.
+    pub sent_at: BTreeMap<u64, u64>,
+    pub has_sent_timeout_now: bool,
+    /// Oldest first.
+    pub waiting: Vec<WaitingRead>,
     /// Requests to answer in this step, each with its round and the servers that confirmed it.
     pub proved: Vec<(u64, u64, NodeSet)>,
+}
+
+/// A read that a leader has yet to confirm.
+#[derive(Clone, Copy, Debug)]
+pub struct WaitingRead {
+    pub request: u64,
+    /// The follower that asks, unless a client has asked the leader itself.
+    pub asker: Option<u64>,
+    /// The round that it waits for, and the commit index when that began.
+    pub start: Option<(u64, u64)>,
+}
+
+/// A read that waits at a follower.
+#[derive(Clone, Copy, Debug)]
+pub struct FollowerRead {
+    /// The follower's leader, term and clock when it was asked.
+    pub leader: u64,
+    pub term: u64,
+    pub since: u64,
+    pub reply: IndexReply,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum IndexReply {
+    Awaited,
+    Refused,
+    Granted { index: u64, round: u64 },
 }
 
 /// Obligations that must be met before the step ends.
@@ -283,8 +324,10 @@ pub struct Server {
     /// Its own clock, and whether that has moved in this step.
     pub clock: u64,
     pub has_ticked: bool,
-    /// Ticks since a candidate's last requests, or since the last heartbeats of a leader that pipelines.
+    /// Ticks since a candidate's last requests, or since a leader's last heartbeats to all its followers.
     pub idle_ticks: u64,
+    /// A switch since the last tick may have made heartbeats overdue.
+    pub is_heartbeat_rescheduled: bool,
     pub up: bool,
     pub paused: bool,
     pub life: u64,
@@ -306,6 +349,7 @@ pub struct Server {
     /// For each client session, the last command number applied, and the index of its entry.
     pub done: BTreeMap<u64, (u64, u64)>,
     pub reads: Reads,
+    pub follower_reads: BTreeMap<u64, FollowerRead>,
     pub disk: Disk,
     pub saves: u64,
     pub owed: Vec<Owed>,
@@ -319,10 +363,12 @@ pub struct Server {
     pub transfer: Option<u64>,
     /// Its current election was started by a leadership transfer.
     pub is_asked_to_lead: bool,
-    /// Ticks of its clock since it heard its leader, as last observed, or `None` once that is too long ago.
-    pub leader_heard: Option<u64>,
-    /// It has heard a leader in this step.
-    pub hears_now: bool,
+    /// Check-quorum was in force at that time, so its vote requests say that they are part of a transfer.
+    pub overrides_leader: bool,
+    /// Its clock when it last heard a leader.
+    pub heard_at: u64,
+    /// The leader that it made its latest promise to, or `None` for a restart, and its clock at that time.
+    pub promised: Option<(Option<u64>, u64)>,
     pub timer: Option<Timer>,
     pub timer_earned: bool,
     /// The sets of voters as last observed, and the ticks of grace that check-quorum still has after they changed.

@@ -31,6 +31,7 @@ pub fn leader_hands_over(s: &mut Server, event: &Event) -> Verdict {
             );
             let needs = Needs { term: s.term(), vote: s.memory.vote, entries: Vec::new() };
             elections::owe(s, to.0, Body::TimeoutNow, needs);
+            s.reads.has_sent_timeout_now = true;
         }
         Event::TransferEnded { to, why: TransferEnd::GivenUp | TransferEnd::Replaced } => {
             demand!(s.transfer == Some(to.0), "s{} was not handing over to {to}", s.id);
