@@ -120,6 +120,25 @@ fn a_finding_with_joint_consensus_is_found_again_by_its_command() {
 }
 
 #[test]
+fn leases_and_follower_reads_are_counted_and_found_again_only_on_request() {
+    let output = |words: &[&str]| run(&[&["fuzz", "--seeds", "0..10"], words].concat()).out;
+    for (option, mark) in [("--leases", "lease-read"), ("--follower-reads", "follower-read")] {
+        assert!(!output(&[]).contains(mark));
+        let summary = output(&[option]);
+        assert!(
+            summary.lines().any(|it| it.starts_with("seen: ") && it.contains(mark)),
+            "{summary}"
+        );
+        let folder = Folder::with(&[]);
+        let ran = search(&folder, &["fuzz", "--json", "--first", option, "--break", "majority"]);
+        let found = records(&ran.out, "finding");
+        let field = |name: &str| found[0][name].as_str().expect("a text");
+        assert!(field("options").contains("switches every"), "{}", ran.out);
+        assert!(shell(&folder, field("again")).out.contains(field("options")));
+    }
+}
+
+#[test]
 fn findings_do_not_depend_on_how_seeds_are_split_among_jobs() {
     let findings = |words: &[&str]| -> Vec<String> {
         let folder = Folder::with(&[]);

@@ -169,6 +169,15 @@ fn no_run_without_pipelining_is_accused_however_threads_move_its_lines() {
 }
 
 #[test]
+fn no_run_is_accused_when_it_has_leases_follower_reads_and_switches() {
+    for is_pipelining in [true, false] {
+        let options = with_rules(Rules::ALL.with_pipelining(is_pipelining));
+        let options = FuzzOptions { leases: true, follower_reads: true, ..options };
+        assert_not_accused(options, seeds(0..short_or_long(10, 60)));
+    }
+}
+
+#[test]
 fn no_run_is_accused_when_its_voters_change_by_joint_consensus() {
     for is_pipelining in [true, false] {
         let options = with_rules(Rules::ALL.with_pipelining(is_pipelining));

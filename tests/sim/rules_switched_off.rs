@@ -44,6 +44,16 @@ fn no_set_of_broken_rules_makes_a_cluster_panic_under_joint_consensus() {
 }
 
 #[test]
+fn no_set_of_broken_rules_makes_a_cluster_panic_with_leases_and_follower_reads() {
+    for seed in 0..short_or_long(60, SEEDS) {
+        let joint = seed % 4 < 2;
+        let options =
+            FuzzOptions { leases: true, follower_reads: true, joint, ..FuzzOptions::default() };
+        run(&case(seed, options), some_rules(seed).with_pipelining(seed % 3 == 0));
+    }
+}
+
+#[test]
 #[ignore = "takes minutes"]
 fn no_broken_rule_makes_a_cluster_panic_in_thousands_of_runs() {
     for (case, seed) in cases(MANY_SEEDS).iter().zip(0..) {

@@ -62,7 +62,9 @@ impl Convergence {
             actions.extend(PermanentFault::for_non_voter(non_voter).actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
-        let allows_deaf = settings.prevote || settings.checkquorum;
+        // Without pipelining, a deaf server may call for a forced election, which is a fault of the clock to a lease.
+        let endangers_lease = settings.lease && !view.rules().is_pipelining();
+        let allows_deaf = settings.prevote || (settings.checks_quorum() && !endangers_lease);
         actions.extend(draw_faults(view, voters.difference(core), core, allows_deaf, rng));
         Some(Self { core, left_out: actions, follows_changes: false })
     }

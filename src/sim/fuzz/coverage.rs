@@ -9,7 +9,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::event::{
     AppendDenial, CommitCause, CommitHold, IfJoint, MembersCause, VoteIgnoreReason,
 };
-use crate::raft::node::{Event, Role};
+use crate::raft::node::{Event, ReadBasis, Role};
 use crate::raft::transport::MessageKind;
 use crate::sim::check::Checker;
 use crate::sim::cluster::event::{
@@ -267,6 +267,11 @@ impl Coverage {
             Outcome::Unknown(_) if self.unknown_entries.len() < UNKNOWN_OUTCOMES_MAX => {
                 self.unknown_entries.extend(entry);
             }
+            Outcome::Seen { proof: Some(proof), .. } => match proof.basis {
+                ReadBasis::Round => {}
+                ReadBasis::Lease { .. } => self.marks.hit(CoverageMark::LeaseRead),
+                ReadBasis::Leader { .. } => self.marks.hit(CoverageMark::FollowerRead),
+            },
             Outcome::Refused(Refusal::NotLeader(Some(hint))) => {
                 let highest_leader_term =
                     self.nodes.iter().map(|node| node.leader_term).max().flatten();

@@ -73,6 +73,9 @@ table! {
     Members("members", Frequency::Seldom),
     /// With --joint: `members` replaces any number of voters at once, by joint consensus.
     Joint("joint", Frequency::OnRequest),
+    /// With --leases or --follower-reads: features and timers are switched while the cluster runs.
+    Switches("switches", Frequency::OnRequest),
+
 }
 
 /// How a kind of fault is applied.

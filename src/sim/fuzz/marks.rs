@@ -59,16 +59,24 @@ table! {
     JointDeleted("joint-deleted"),
     /// With --joint: a server got `C_old,new` in a snapshot.
     JointInstalled("joint-installed"),
+    /// With --leases: a leader answered a read by its lease.
+    LeaseRead("lease-read"),
+    /// With --follower-reads: a follower or a learner answered a read.
+    FollowerRead("follower-read"),
 }
 
 impl CoverageMark {
     /// The marks that runs with these options can hit.
     pub fn possible(options: &FuzzOptions) -> impl Iterator<Item = Self> {
-        let needs_joint =
-            |mark| matches!(mark, Self::JointElected | Self::JointDeleted | Self::JointInstalled);
-        // Runs with joint consensus damage no disk.
-        let is_possible = move |mark: &Self| {
-            if options.has_joint() { *mark != Self::DamageRefused } else { !needs_joint(*mark) }
+        let is_possible = move |mark: &Self| match mark {
+            Self::JointElected | Self::JointDeleted | Self::JointInstalled => options.has_joint(),
+            // Runs with joint consensus damage no disk.
+            Self::DamageRefused => !options.has_joint(),
+            Self::LeaseRead => options.has_leases(),
+            // Runs with leases pause no server.
+            Self::PausedAcrossElections => !options.has_leases(),
+            Self::FollowerRead => options.has_follower_reads(),
+            _ => true,
         };
         MARKS.iter().map(|row| row.name).filter(is_possible)
     }

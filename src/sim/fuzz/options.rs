@@ -21,6 +21,10 @@ pub struct FuzzOptions {
     pub rules: Rules,
     /// Whether to ask for joint consensus. See [`Self::has_joint`].
     pub joint: bool,
+    /// Whether to ask for leases. See [`Self::has_leases`].
+    pub leases: bool,
+    /// Whether to ask for reads at followers. See [`Self::has_follower_reads`].
+    pub follower_reads: bool,
     /// A storage bug to inject into every disk.
     pub flaw: Option<DiskFlaw>,
     /// The memory limit of a run, in bytes. A run that reaches it ends.
@@ -35,8 +39,28 @@ impl FuzzOptions {
 
     /// Whether the runs change their voters by joint consensus. Switching off one of its rules would mean nothing otherwise.
     pub fn has_joint(&self) -> bool {
-        let rules = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
-        self.joint || rules.into_iter().any(|rule| !self.rules.is_on(rule))
+        self.joint || self.breaks_any(&[RuleName::BothMajorities, RuleName::JointCommitsFirst])
+    }
+
+    /// Whether the runs have leases, because they are asked for or one of their rules is off.
+    pub fn has_leases(&self) -> bool {
+        use RuleName::{LeaseFromSending, PromiseSurvivesRestart, TransferEndsLease};
+        self.leases
+            || self.breaks_any(&[LeaseFromSending, PromiseSurvivesRestart, TransferEndsLease])
+    }
+
+    /// Whether followers answer reads, because that is asked for or its rule is off.
+    pub fn has_follower_reads(&self) -> bool {
+        self.follower_reads || self.breaks_any(&[RuleName::FollowerAppliesFirst])
+    }
+
+    /// Whether the runs have leases or reads at followers.
+    pub(super) fn has_read_features(&self) -> bool {
+        self.has_leases() || self.has_follower_reads()
+    }
+
+    fn breaks_any(&self, rules: &[RuleName]) -> bool {
+        rules.iter().any(|rule| !self.rules.is_on(*rule))
     }
 }
 
@@ -48,6 +72,8 @@ impl Default for FuzzOptions {
             ticks: None,
             rules: Rules::ALL,
             joint: false,
+            leases: false,
+            follower_reads: false,
             flaw: None,
             memory: u64::MAX,
         }

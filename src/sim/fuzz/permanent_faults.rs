@@ -16,10 +16,14 @@ pub(super) fn draw_faults(
 ) -> Vec<Action> {
     let mut actions = Vec::new();
     for node in nodes.iter() {
-        let fault = PermanentFault::draw(allows_deaf, rng);
+        let fault = match PermanentFault::draw(allows_deaf, rng) {
+            // A paused leader's lease would never run out.
+            PermanentFault::Paused if view.setup().node.lease => PermanentFault::Down,
+            fault => fault,
+        };
         actions.extend(fault.actions(node, core));
         // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
-        if fault == PermanentFault::Deaf && !view.setup().node.checkquorum {
+        if fault == PermanentFault::Deaf && !view.setup().node.checks_quorum() {
             actions.push(on_node(node, NodeAction::Crash));
             actions.push(on_node(node, NodeAction::Restart));
         }

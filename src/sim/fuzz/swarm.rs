@@ -48,7 +48,11 @@ impl Swarm {
             disk_flaw: options.flaw,
             ..Setup::default()
         };
-        setup.node = draw_node_settings(&mut rng);
+        setup.node = NodeSettings {
+            lease: options.has_leases(),
+            follower_reads: options.has_follower_reads(),
+            ..draw_node_settings(&mut rng)
+        };
         let mut swarm = Self { setup, ticks: options.ticks(), recurring: Vec::new() };
         for row in FAULTS {
             swarm.draw_fault(row.name, row.frequency, options);
@@ -74,13 +78,27 @@ impl Swarm {
         let roll = rng.range(0..=7);
         let bits = rng.bits();
         // Chance of being enabled: ordinary faults 4/8, rare faults 2/8, client requests 6/8.
-        let is_enabled = match frequency {
-            // Runs with joint consensus damage no disk: a change could make the damaged disks a majority.
-            _ if fault == FaultKind::Rot && options.has_joint() => false,
-            Frequency::OnRequest => options.has_joint(),
+        let is_drawn = match frequency {
+            // Leases and reads at followers need a leader that lasts, so such runs have half as many kinds of fault.
+            Frequency::Strength(_) | Frequency::Recurring if options.has_read_features() => {
+                roll < 2
+            }
             Frequency::Strength(_) | Frequency::Recurring => roll < 4,
             Frequency::Seldom => roll >= 6,
             Frequency::Clients => roll < 6,
+            Frequency::OnRequest => true,
+        };
+        let is_enabled = match fault {
+            // Runs with joint consensus damage no disk: a change could make the damaged disks a majority.
+            FaultKind::Rot => is_drawn && !options.has_joint(),
+            // A lease trusts the clocks, so these would cause stale reads with all rules on.
+            FaultKind::Clock | FaultKind::Pause | FaultKind::EarlyElection => {
+                is_drawn && !options.has_leases()
+            }
+            FaultKind::Reads => is_drawn || options.has_read_features(),
+            FaultKind::Joint => options.has_joint(),
+            FaultKind::Switches => options.has_read_features(),
+            _ => is_drawn,
         };
         if !is_enabled {
             return;
@@ -126,7 +144,7 @@ fn draw_node_count(rng: &mut SeededRng) -> u64 {
 }
 
 /// Draws node settings. The range of election timeouts is always wide enough for a healthy cluster to elect a leader.
-fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
+pub(super) fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
     let election_min = rng.range(8..=20);
     let election_spread = rng.range(election_min / 2 + 4..=2 * election_min);
     let heartbeat_ticks = rng.range(1..=election_min / 3);

@@ -10,6 +10,7 @@
 
 mod fuzzer;
 mod joint;
+mod reads;
 mod table;
 
 use crate::support::effort::short_or_long;

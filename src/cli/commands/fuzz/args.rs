@@ -54,6 +54,17 @@ pub struct FuzzArgs {
     /// The runs then use `members`. Switching off both-majorities or joint-commits-first implies this option.
     #[arg(long)]
     joint: bool,
+    /// Also read by lease, and switch features during the runs
+    ///
+    /// A lease trusts the clocks, so the runs then have no clock faults, pauses or early elections. Switching off a rule of
+    /// leases implies this option.
+    #[arg(long)]
+    leases: bool,
+    /// Also read at followers and learners, and switch features during the runs
+    ///
+    /// Switching off follower-applies-first implies this option.
+    #[arg(long)]
+    follower_reads: bool,
     #[command(flatten)]
     rules: RulesOff,
     /// Give every disk a flaw that `help faults` lists
@@ -87,6 +98,8 @@ impl FuzzArgs {
             ticks: self.ticks,
             rules: self.rules.apply_to(Rules::ALL.with_pipelining(!self.no_pipeline)),
             joint: self.joint,
+            leases: self.leases,
+            follower_reads: self.follower_reads,
             flaw: self.flaw,
             memory: self.memory / (self.jobs() as u64 + 1),
         }

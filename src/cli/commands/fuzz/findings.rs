@@ -132,9 +132,14 @@ impl<'a> Findings<'a> {
         if !options.rules.is_pipelining() {
             parts.push("--no-pipeline".to_owned());
         }
-        if options.joint {
-            parts.push("--joint".to_owned());
-        }
+        let features = [
+            (options.joint, "--joint"),
+            (options.leases, "--leases"),
+            (options.follower_reads, "--follower-reads"),
+        ];
+        parts.extend(
+            features.iter().filter(|(is_on, _)| *is_on).map(|(_, flag)| (*flag).to_owned()),
+        );
         for rule in options.rules.off() {
             parts.push(format!("--break {rule}"));
         }
