@@ -6,6 +6,7 @@ mod exhaustive;
 pub mod explain;
 pub mod history;
 pub mod language;
+mod latency;
 mod leases;
 pub mod mutations;
 pub mod plays;

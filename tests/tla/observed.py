@@ -27,7 +27,7 @@ IGNORED_EVENTS = {
     *("repeated", "tail-cut"),
     # The simulator's controls. Their effects are events of their own.
     *("delayed", "paused", "resumed", "clock", "timeout", "sync", "armed", "cut", "isolated", "partitioned", "healed"),
-    *("held", "released", "losing", "keeping", "set", "load", "rule"),
+    *("held", "released", "losing", "keeping", "latency", "set", "load", "rule"),
     # Members. Whether the voters have changed is judged by the logs.
     *("configured", "server-started"),
 }

@@ -117,6 +117,9 @@ pub enum NetworkAction {
     Heal(Heal),
     /// Set this server's address, for the configuration entry that later adds the server. Emits no event.
     Address(NodeId, Arc<str>),
+    /// Add this many ticks, at most 200, to each message that is sent on these links from now on. It replaces their
+    /// earlier latency, so 0 ends it. Nodes that join later have none.
+    Latency(Links, u64),
 }
 
 /// Selects nodes. The selection is resolved when the action runs, and is always ordered by node id.
@@ -257,6 +260,17 @@ impl Request {
 pub struct Link {
     pub from: Option<NodeId>,
     pub to: Option<NodeId>,
+}
+
+/// The links that get a latency.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Links {
+    /// All links of a node, in both directions.
+    Of(NodeId),
+    OneWay(Link),
+    /// The links between two or more disjoint groups, in both directions. Those of unlisted nodes are not included.
+    Between(Arc<[NodeSet]>),
 }
 
 /// Messages of one kind (`None`: any kind) on a link.

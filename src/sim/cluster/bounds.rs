@@ -5,6 +5,7 @@
 
 use super::action::{NetworkAction, NodeAction, Request};
 use super::event::{ArmedCrash, Setting};
+use super::latency::LATENCY_MAX;
 use super::settings::{BURST_MAX, NetworkSettings, Setup};
 use super::step::Step;
 use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
@@ -130,6 +131,9 @@ impl Step {
                     address.len() as u64,
                     0..=ADDRESS_BYTES_MAX as u64,
                 )
+            }
+            Self::Network(NetworkAction::Latency(_, ticks)) => {
+                check("the latency", *ticks, 0..=LATENCY_MAX)
             }
             Self::Node(_, NodeAction::Timeout(Some(ticks))) => {
                 check("the election timeout", *ticks, 1..=u64::MAX)

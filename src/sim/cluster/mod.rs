@@ -15,6 +15,7 @@ pub mod cluster;
 #[doc(hidden)]
 pub mod event;
 mod host;
+mod latency;
 mod life;
 mod member;
 #[doc(hidden)]
@@ -47,6 +48,7 @@ pub use event::{
     ArmedCrash, Cause, ClusterEvent, CrashKind, EVENTS, EventId, EventRow, Fact, Loss,
     MessageSummary, RequestId, Setting,
 };
+pub(crate) use latency::LATENCY_MAX;
 pub(crate) use member::NORMAL_CLOCK_RATE;
 pub use network::Network;
 pub use plan::{Absence, ActionError, Plan, PlanStatus};

@@ -4,6 +4,7 @@
 
 use super::action::{Cut, Heal, Link, MessageFilter};
 use super::event::{Fact, Loss};
+use super::latency::Latencies;
 use super::settings::NetworkSettings;
 use super::step::StepError;
 use super::trace::EventRecorder;
@@ -32,6 +33,7 @@ pub struct Network {
     pub(super) holds: Vec<MessageFilter>,
     /// Messages that match one of these are dropped when they are sent. Sorted and without duplicates.
     pub(super) losses: Vec<MessageFilter>,
+    pub(super) latencies: Latencies,
     /// The addresses of new servers; set only when replaying server processes.
     pub(super) addresses: Option<Arc<Addresses>>,
     pub(super) rng: SeededRng,
@@ -63,6 +65,7 @@ impl Network {
             paused: NodeSet::EMPTY,
             holds: Vec::new(),
             losses: Vec::new(),
+            latencies: None,
             addresses: None,
             rng,
             skipped_draws: 0,
@@ -80,6 +83,7 @@ impl Network {
             && self.holds.is_empty()
             && self.losses.is_empty()
             && self.paused.is_empty()
+            && !self.has_latency()
             && !self.has_cuts();
     }
 
@@ -476,6 +480,7 @@ impl Network {
             recorder.record_lost(number, &envelope, reason);
             return;
         }
+        let latency = self.latency(envelope.from, envelope.to);
         let is_held = any_matches(&self.holds, &envelope);
         let is_receiver_paused = self.paused.contains(envelope.to);
         let is_encoded = self.settings.encodes && wire::fits_a_frame(&envelope.message);
@@ -484,12 +489,12 @@ impl Network {
             number,
             envelope,
             sent: recorder.now(),
-            due,
+            due: due.plus(latency),
             held: is_held,
             waiting: is_receiver_paused,
         };
         if is_duplicated {
-            let copy = InFlight { due: copy_due, ..flight.clone() };
+            let copy = InFlight { due: copy_due.plus(latency), ..flight.clone() };
             self.launch(flight, recorder);
             self.launch_copy(number, copy, recorder);
         } else {

@@ -215,6 +215,7 @@ impl Cluster {
             NetworkAction::Cut(cut) => network.cut(*cut, recorder),
             NetworkAction::Partition(groups) => network.partition(groups, recorder),
             NetworkAction::Heal(heal) => network.heal(*heal, recorder),
+            NetworkAction::Latency(links, ticks) => network.set_latency(links, *ticks, recorder),
             NetworkAction::Address(node, address) => {
                 let addresses = Arc::make_mut(network.addresses.get_or_insert_default());
                 addresses.insert(*node, Arc::clone(address));
@@ -223,7 +224,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Checks that a cut, heal or partition names only nodes that exist.
+    /// Checks that a cut, heal, partition or latency names only nodes that exist.
     fn check_link_ends(&self, action: &NetworkAction) -> Result<(), StepError> {
         match action {
             NetworkAction::Cut(Cut::Between(a, b) | Cut::OneWay(a, b))
@@ -231,6 +232,7 @@ impl Cluster {
                 self.check_nodes(&[*a, *b])
             }
             NetworkAction::Heal(Heal::Node(node)) => self.check_nodes(&[*node]),
+            NetworkAction::Latency(links, _) => self.check_nodes(&links.named_nodes()),
             NetworkAction::Partition(groups) => {
                 groups.iter().try_for_each(|group| self.check_nodes(group))
             }

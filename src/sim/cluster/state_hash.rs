@@ -298,7 +298,7 @@ impl SimMember {
 impl Network {
     /// Adds messages and links as edges, and returns the hash of the rest. Message order counts only if clocks run.
     fn add_edges(&self, clocks: Clocks, now: Tick, edges: &mut Vec<Edge>) -> u64 {
-        // `paused` is covered by the members' digests.
+        // `paused` is covered by the members' digests, and `latencies` by `slow_links`.
         let Self {
             settings,
             flights,
@@ -307,6 +307,7 @@ impl Network {
             paused: _,
             holds,
             losses,
+            latencies: _,
             // No server's decisions depend on addresses.
             addresses: _,
             rng,
@@ -330,6 +331,9 @@ impl Network {
             for to in unreachable.iter() {
                 edges.push(Edge { from, to, label: hash_of("cut") });
             }
+        }
+        for (from, to, ticks) in self.slow_links() {
+            edges.push(Edge { from, to, label: hash_of(("latency", ticks)) });
         }
         for node in isolated.iter() {
             edges.push(Edge { from: node, to: node, label: hash_of("isolated") });

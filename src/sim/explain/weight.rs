@@ -58,6 +58,7 @@ impl Class {
             Fact::Written { .. } => Self::Bookkeeping,
             Fact::Losing(_)
             | Fact::Keeping(_)
+            | Fact::LatencySet { .. }
             | Fact::Held(_)
             | Fact::Released(_)
             | Fact::TimeoutSet { .. }

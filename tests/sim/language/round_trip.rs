@@ -3,6 +3,7 @@
 use crate::sim::language::play;
 use crate::support::choices::{Choices, random};
 use granary::cluster::Setup;
+use granary::cluster::action::Links;
 use granary::cluster::action::{
     Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
@@ -248,7 +249,7 @@ fn on_messages(choices: &mut Choices<'_>) -> Action {
 
 fn on_network(choices: &mut Choices<'_>) -> Action {
     let (a, b) = two_nodes(choices);
-    Action::Network(match choices.below(11) {
+    Action::Network(match choices.below(14) {
         0 => NetworkAction::Hold(traffic(choices)),
         1 => NetworkAction::Release(choices.maybe(traffic)),
         2 => NetworkAction::Lose(traffic(choices)),
@@ -259,6 +260,12 @@ fn on_network(choices: &mut Choices<'_>) -> Action {
         7 => NetworkAction::Heal(Heal::Between(a, b)),
         8 => NetworkAction::Heal(Heal::OneWay(a, b)),
         9 => NetworkAction::Heal(Heal::Node(a)),
+        10 => NetworkAction::Latency(Links::Of(a), choices.within(0, 200)),
+        11 => NetworkAction::Latency(Links::OneWay(traffic(choices).link), choices.within(0, 2)),
+        12 => {
+            let groups = [a, b].map(|node| [node].into_iter().collect());
+            NetworkAction::Latency(Links::Between(groups.into()), choices.within(0, 200))
+        }
         _ => NetworkAction::Partition(groups(choices)),
     })
 }

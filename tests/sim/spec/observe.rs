@@ -191,6 +191,7 @@ impl Spec {
             | Fact::Released(_)
             | Fact::Losing(_)
             | Fact::Keeping(_)
+            | Fact::LatencySet { .. }
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. } => {}
             Fact::Set(setting) => {
@@ -570,6 +571,7 @@ fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> 
         | Fact::Released(_)
         | Fact::Losing(_)
         | Fact::Keeping(_)
+        | Fact::LatencySet { .. }
         | Fact::Set(_)
         | Fact::LoadSet { .. }
         | Fact::RuleSet { .. } => return Err(format!("{fact:?} is about no process")),

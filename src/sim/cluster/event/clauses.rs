@@ -15,6 +15,7 @@ use crate::raft::node::{ChangeKind, MemberChange, ReadBasis, ReadProof};
 use crate::raft::text::short;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::Link;
+use crate::sim::cluster::action::Links;
 use crate::sim::cluster::member::NORMAL_CLOCK_RATE;
 
 pub(super) use crate::raft::node::event::words::ticks;
@@ -345,6 +346,25 @@ pub(super) fn healed(heal: Heal) -> String {
         Heal::Between(a, b) => format!("the link between {a} and {b} is healed"),
         Heal::OneWay(from, to) => format!("the link from {from} to {to} is healed"),
         Heal::Node(node) => format!("all of {node}'s links are healed"),
+    }
+}
+
+pub(super) fn latency(links: &Links, latency: u64) -> String {
+    let messages = match links {
+        Links::Of(node) => format!("messages to and from {node}"),
+        Links::OneWay(Link { from, to }) => {
+            let from = from.map(|from| format!(" from {from}")).unwrap_or_default();
+            let to = to.map(|to| format!(" to {to}")).unwrap_or_default();
+            format!("messages{from}{to}")
+        }
+        Links::Between(groups) => {
+            let names: Vec<_> = groups.iter().map(|group| group.listed()).collect();
+            format!("messages between {}", names.join(" | "))
+        }
+    };
+    match latency {
+        0 => format!("{messages} take no extra ticks"),
+        _ => format!("{messages} take {}", count(latency, "extra tick", "extra ticks")),
     }
 }
 

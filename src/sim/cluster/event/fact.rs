@@ -17,6 +17,7 @@ use crate::raft::node::ReadBasis;
 use crate::raft::node::event::words::{Sentence, Wording, count, nodes, sentence};
 use crate::raft::node::{Event, RuleName, SaveNumber};
 use crate::raft::transport::{MessageKind, MessageNumber};
+use crate::sim::cluster::action::Links;
 use serde::Serialize;
 use std::sync::Arc;
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
@@ -197,6 +198,14 @@ pub enum Fact {
     Repeated(#[serde(serialize_with = "as_fields")] Retry),
     /// A new server runs: it was named in a change of the members.
     ServerStarted,
+    /// Links got a latency, or lost it.
+    #[strum_discriminants(strum(serialize = "latency"))]
+    LatencySet {
+        #[serde(flatten, serialize_with = "as_fields")]
+        links: Links,
+        /// The ticks that are added to each new message; 0 if the latency ends.
+        ticks: u64,
+    },
 }
 
 impl FactKind {
@@ -268,6 +277,7 @@ impl Fact {
             | Self::Released(_)
             | Self::Losing(_)
             | Self::Keeping(_)
+            | Self::LatencySet { .. }
             | Self::Set(_)
             | Self::LoadSet { .. }
             | Self::RuleSet { .. }
@@ -418,6 +428,9 @@ impl Fact {
                 sentence(format!("{} is lost from now on", clauses::messages(filter)), by_cause())
             }
             Self::Keeping(filter) => sentence(clauses::no_longer_dropped(filter), by_cause()),
+            Self::LatencySet { ref links, ticks } => {
+                sentence(clauses::latency(links, ticks), by_cause())
+            }
             Self::Set(setting) => sentence(clauses::setting(setting), by_cause()),
             Self::LoadSet { every: Some(1) } => sentence("a client writes every tick", by_cause()),
             Self::LoadSet { every: Some(every) } => {

@@ -8,7 +8,7 @@ use crate::raft::node::ReadBasis;
 use crate::raft::node::event::ChangeDenial;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::{exact, for_json, hex_unless_text};
-use crate::sim::cluster::action::{Cut, Damage, Heal, Link, MessageFilter, Request};
+use crate::sim::cluster::action::{Cut, Damage, Heal, Link, Links, MessageFilter, Request};
 use serde::Serializer;
 use serde_json::{Value, json};
 
@@ -212,13 +212,28 @@ impl ToFields for Heal {
     }
 }
 
-impl ToFields for MessageFilter {
-    /// "Any node" and "any kind" are written as `*`, as in plays.
+impl ToFields for Link {
+    /// "Any node" is written as `*`, as in plays.
     fn to_fields(&self) -> Vec<Field> {
-        let Link { from, to } = self.link;
         let node_or_any = |node: Option<NodeId>| node.map_or("*".into(), |node| json!(node));
+        vec![("from", node_or_any(self.from)), ("to", node_or_any(self.to))]
+    }
+}
+
+impl ToFields for Links {
+    fn to_fields(&self) -> Vec<Field> {
+        match self {
+            Self::Of(node) => vec![("of", json!(node))],
+            Self::OneWay(link) => link.to_fields(),
+            Self::Between(groups) => vec![("groups", json!(groups[..]))],
+        }
+    }
+}
+
+impl ToFields for MessageFilter {
+    fn to_fields(&self) -> Vec<Field> {
         let kind = self.kind.map_or("*", |kind| kind.word());
-        vec![("from", node_or_any(from)), ("to", node_or_any(to)), ("kind", kind.into())]
+        [self.link.to_fields(), vec![("kind", kind.into())]].concat()
     }
 }
 

@@ -100,7 +100,7 @@ pub const FIELD_NAMES: &[NameRow] = &[
     row("first", Number, "first index"),
     row("from", Node, "who sent it, or where the link begins; *: anywhere"),
     row("granted", Flag, "whether the vote, or a read index, is given"),
-    row("groups", Groups, "who can reach each other"),
+    row("groups", Groups, "who can reach each other; of `latency`: the groups between which it applies"),
     row("heard", Nodes, "from whom the leader has heard lately"),
     row("holders", Nodes, "whose disks hold it"),
     row("index", Number, "the entry's index"),

@@ -1,10 +1,13 @@
 //! Adds advice to syntax errors, by looking for common mistakes in the surrounding text.
 
 use super::pieces::{Piece, index_at, pieces, statement_at};
+use crate::sim::cluster::LATENCY_MAX;
+use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::{ParseError, ParseErrorKind, printable_word};
 use crate::sim::play::print::value_text;
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::statement::SourcePosition;
+use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::sim::play::verbs::verb_named;
 
 const QUESTION_ADVICE: &str =
@@ -37,6 +40,10 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
             || (index > 0 && has_detached_choices(&pieces, index - 1)))
     {
         return with_advice(QUESTION_ADVICE);
+    }
+    if let Some(statement) = intended_latency(piece) {
+        let message = format!("to slow only some links, use `{statement}`");
+        return ParseError::custom(error.place, message);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })
         && let Some(write) = intended_write(&pieces[index], error.place)
@@ -88,4 +95,16 @@ fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     let write = format!("{}={}", value_text(key.as_bytes()), value_text(value.as_bytes()));
     let is_printable = !write.contains('\\') && printable_word(&write) == write;
     Some(if is_printable { write } else { "KEY=VALUE".to_owned() })
+}
+
+/// Recognises `slow s5` or `set delay s5 10`, and returns the `latency` statement to suggest.
+fn intended_latency(piece: &Piece<'_>) -> Option<String> {
+    let words: Vec<_> = piece.text.split_whitespace().collect();
+    let (["slow", server, rest @ ..] | ["set", "delay" | "latency", server, rest @ ..]) =
+        &words[..]
+    else {
+        return None;
+    };
+    let ticks = rest.last().and_then(|word| word.parse().ok()).filter(|it| *it <= LATENCY_MAX);
+    Some(format!("latency {} {}", node_word(server)?, ticks.unwrap_or(EXAMPLE_TICKS)))
 }

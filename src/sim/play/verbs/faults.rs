@@ -3,7 +3,7 @@
 use super::arguments::{
     Argument, BEHAVIOUR, COUNT, NODES, action_form, count_unless_one, spaced, syntax,
 };
-use super::{Form, Syntax, Verb, verb};
+use super::{Form, Syntax, Verb, latency, verb};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::sim::cluster::action::{Action, Cut, Damage, Heal, NetworkAction, NodeAction, Tear};
 use crate::sim::cluster::event::ArmedCrash;
@@ -32,6 +32,9 @@ pub(super) const VERBS: &[Verb] = &[
     verb("heal", &["heal", "heal s1", "heal s1 s2", "heal s1->s2"],
         "Heals a link, the links of a server, or all links.",
         "isolate s1; heal", action_form!(|heal: HEAL| Action::Network(NetworkAction::Heal(heal)))),
+    verb("latency", &["latency s3 N", "latency s1->s2 N", "latency s1 s2 | s3 s4 s5 N", "latency off"],
+        "Adds N ticks to new messages on the links of a server, on one link, or between groups; 0 ends that.",
+        "latency s3 5; latency s1 s2 | s3 s4 s5 3", Form::Action(latency::SYNTAX)),
     verb("crash", &["crash NODES", "crash NODES at sync", "crash NODES at send [N]"],
         "Crashes a server, now or at its next save or message; its disk keeps what was synced.",
         "crash s1; crash s2 at sync", Form::Action(Syntax { read: read_crash, write: write_crash })),
@@ -128,9 +131,9 @@ fn need_other_end(cursor: &mut Cursor<'_>, from: NodeId) -> Result<NodeId, Parse
 const GROUPS: Argument<Vec<Vec<NodeId>>> = Argument {
     read: |cursor| {
         let mut grouped = NodeSet::EMPTY;
-        let mut groups = vec![need_group(cursor, &mut grouped)?];
+        let mut groups = vec![need_group(cursor, &mut grouped, |_| true)?];
         while cursor.take_symbol(Symbol::Bar) {
-            groups.push(need_group(cursor, &mut grouped)?);
+            groups.push(need_group(cursor, &mut grouped, |_| true)?);
         }
         Ok(groups)
     },
@@ -140,14 +143,20 @@ const GROUPS: Argument<Vec<Vec<NodeId>>> = Argument {
     },
 };
 
-/// Parses one group, and adds its nodes to `grouped`, which holds those of the earlier groups.
-fn need_group(cursor: &mut Cursor<'_>, grouped: &mut NodeSet) -> Result<Vec<NodeId>, ParseError> {
+/// Parses one group, and adds its nodes to `grouped`, which holds those of the earlier groups. A number is read as
+/// servers only where `allows_digits` holds.
+pub(super) fn need_group(
+    cursor: &mut Cursor<'_>,
+    grouped: &mut NodeSet,
+    allows_digits: fn(&Cursor<'_>) -> bool,
+) -> Result<Vec<NodeId>, ParseError> {
     let mut group = Vec::new();
     loop {
         let position = cursor.position();
         let nodes = match cursor.take_node()? {
             Some(node) => vec![node],
-            None => take_digits(cursor)?,
+            None if allows_digits(cursor) => take_digits(cursor)?,
+            None => Vec::new(),
         };
         if nodes.is_empty() {
             break;

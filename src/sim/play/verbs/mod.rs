@@ -10,6 +10,7 @@ mod checking;
 pub(super) mod clients;
 mod faults;
 mod header;
+pub(crate) mod latency;
 mod lessons;
 mod messages;
 mod rules;

@@ -77,6 +77,7 @@ impl Rule<'_> {
             | Fact::Released(_)
             | Fact::Losing(_)
             | Fact::Keeping(_)
+            | Fact::LatencySet { .. }
             | Fact::Set(_)
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. } => Some(Kind::Action),
