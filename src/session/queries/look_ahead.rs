@@ -7,7 +7,7 @@ use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, PlanStatus, StepOut
 use crate::sim::play::run::Run;
 use crate::sim::play::statement::Instruction;
 
-/// The look-ahead ends after this many ticks, which is more than any election timeout of the paper.
+/// The look-ahead ends after this many ticks, which is more than any election timeout of the paper. Latency adds to it.
 const LOOK_AHEAD_TICKS_MAX: u64 = 500;
 /// The look-ahead also ends after this many steps, so that the key press stays responsive with a busy cluster.
 pub(in crate::session) const STEPS_MAX: u64 = 10_000;
@@ -30,6 +30,7 @@ pub(super) struct LookAhead {
     /// Whether the last step was an action of chaos, which has only one turn before each tick.
     has_chaos_acted: bool,
     start: Tick,
+    end: Tick,
     steps_max: u64,
     buffer: EventBuffer,
 }
@@ -38,12 +39,15 @@ impl LookAhead {
     pub(super) fn new(mut run: Run, chaos: Option<Chaos>, steps_max: u64) -> Self {
         begin_steps(&mut run, steps_max);
         let start = run.view().now();
+        let end =
+            start.plus(LOOK_AHEAD_TICKS_MAX + 2 * run.view().network().round_trip_latency_max());
         Self {
             run,
             step_count: 0,
             chaos,
             has_chaos_acted: false,
             start,
+            end,
             steps_max,
             buffer: EventBuffer::default(),
         }
@@ -52,7 +56,7 @@ impl LookAhead {
     /// Runs one step. Returns `None` once a limit is reached.
     pub(super) fn advance(&mut self) -> Option<StepAhead> {
         let Self { run, buffer, .. } = self;
-        if run.view().now() > self.start.plus(LOOK_AHEAD_TICKS_MAX) {
+        if run.view().now() > self.end {
             return None;
         }
         buffer.clear();

@@ -237,10 +237,11 @@ impl<'a> Milestones<'a> {
             }
         }
         let ticks = ahead.ticks_covered();
+        let covers_latency = ticks >= ahead.run.view().network().round_trip_latency_max();
         match (found, terms.rise(self.history.view(), ticks)) {
             (Some((_, count)), _) => Ok(count),
             (None, Some(rise)) => Err(NoMilestone::OnlyTermsRise(ticks, rise)),
-            (None, None) if is_at_rest => Err(NoMilestone::AtRest),
+            (None, None) if is_at_rest && covers_latency => Err(NoMilestone::AtRest),
             (None, None) => Err(NoMilestone::NoneWithin(ticks)),
         }
     }

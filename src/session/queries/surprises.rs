@@ -296,6 +296,14 @@ fn endless_elections(facts: &Facts<'_>) -> Option<String> {
     {
         return Some(format!("All timers take {first} ticks."));
     }
+    if view.network().has_latency() {
+        let (ticks, _) = facts.shortest_round_trip()?.ticks;
+        let is_hopeless =
+            facts.possible_candidates().all(|node| facts.too_slow_to_win(node).is_some());
+        return is_hopeless.then(|| {
+            format!("Votes take {ticks} ticks or more: the timers run out before they arrive.")
+        });
+    }
     let delay = view.network().delay_min();
     let (_, timeout_max) = view.setup().node.election_ticks?;
     let round_trip = 2 * delay;

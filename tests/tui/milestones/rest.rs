@@ -4,7 +4,7 @@ use super::{act_at_random, caption, captions, random_window};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::cluster::{ClusterView, EventBuffer, NodeView, Setup, Step};
+use granary::cluster::{Action, ClusterView, EventBuffer, NodeView, Setup, Step};
 use granary::ids::NodeId;
 use granary::node::Role;
 use granary::rng::{Purpose, SeededRng};
@@ -25,6 +25,13 @@ const SETTINGS: [&str; 8] = [
     "prevote on",
     "checkquorum on",
     "snapshot 6",
+];
+const LATENCIES: [&str; 5] = [
+    "latency SERVER 3",
+    "latency SERVER 6",
+    "latency SERVER 25",
+    "latency SERVER->OTHER 12",
+    "latency off",
 ];
 const ACTIONS: [&str; 18] = [
     "submit town=Graz",
@@ -85,6 +92,14 @@ fn would_come_to_rest(view: ClusterView<'_>) -> bool {
     false
 }
 
+fn stays_at_rest(view: ClusterView<'_>) -> bool {
+    let mut copy = view.fork();
+    (0..4 * RUN_ON_TICKS).all(|_| {
+        copy.act(&Action::Tick(1), &mut EventBuffer::default()).expect("time can pass");
+        is_at_rest(copy.view())
+    })
+}
+
 /// Presses `n` until it has nowhere to go. Returns `false` if the milestones go on, as they do while leaders take turns.
 fn go_all_the_way(window: &mut TestWindow) -> bool {
     (0..40).any(|_| {
@@ -115,11 +130,14 @@ fn when_n_has_nowhere_to_go_running_on_would_not_bring_rest() {
                 assert!(is_at_rest || !would_come_to_rest(view), "seed {seed}: {actions:?}");
                 let says_nothing_more = window.status_line().contains(NOTHING_MORE);
                 assert!(is_at_rest || !says_nothing_more, "seed {seed}: {actions:?}");
+                assert!(!says_nothing_more || stays_at_rest(view), "seed {seed}: {actions:?}");
+                let is_slow = |it: NodeView<'_>| view.network().latency(NodeId(1), it.id()) > 0;
                 let leaders = view.nodes().filter(|it| it.role() == Some(Role::Leader));
                 let is_held_back = |it: NodeView<'_>| it.commit_index() < it.log().last_index();
                 for (case, applies) in [
                     ("no rest", !is_at_rest),
                     ("nothing more", says_nothing_more),
+                    ("latency", says_nothing_more && view.nodes().any(is_slow)),
                     ("two leaders", is_at_rest && leaders.count() > 1),
                     ("a pause", is_at_rest && view.nodes().any(NodeView::is_paused)),
                     ("old entries", says_nothing_more && view.nodes().all(is_held_back)),
@@ -127,12 +145,15 @@ fn when_n_has_nowhere_to_go_running_on_would_not_bring_rest() {
                     *counts.entry(case).or_default() += usize::from(applies);
                 }
             }
+            if seed % 3 == 1 && rng.percent(40) {
+                actions.push(act_at_random(&mut window, &LATENCIES, &mut rng));
+            }
             for _ in 0..rng.range(1..=2) {
                 actions.push(act_at_random(&mut window, &ACTIONS, &mut rng));
             }
         }
     }
-    assert!(counts.len() == 5 && counts.values().all(|count| *count > 0), "{counts:?}");
+    assert!(counts.len() == 6 && counts.values().all(|count| *count > 0), "{counts:?}");
 }
 
 #[test]

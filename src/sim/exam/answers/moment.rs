@@ -136,6 +136,7 @@ pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
             view.load().is_some() || any(|it| it.waiting().count() + it.reads().count() > 0),
         ),
         ("`hold` and `lose`", network.holds().chain(network.losses()).next().is_some()),
+        ("latency", network.has_latency()),
         ("pending syncs", any(|it| it.saves_pending() > 0)),
         ("disk faults", any(|it| it.damage().is_some() || !it.syncs())),
         ("scheduled crashes", any(|it| it.scheduled_crash().is_some())),

@@ -106,17 +106,21 @@ impl Rest {
         })
     }
 
-    /// Whether the cluster is at rest, and stays so until someone acts.
+    /// Whether the cluster is at rest, and stays so until someone acts. A new latency leaves one gap between the
+    /// heartbeats, so the caller must also look ahead for a round trip.
     pub(crate) fn is_lasting(facts: &Facts<'_>) -> bool {
         let view = facts.view;
-        let latest_arrival = view.now().plus(view.network().delay_max());
+        let is_on_time = |flight: &InFlight| {
+            let latency = view.network().latency(flight.envelope.from, flight.envelope.to);
+            flight.due <= view.now().plus(view.network().delay_max()).plus(latency)
+        };
         let has_all_running =
             |rest: Self| view.nodes().all(|it| !it.is_up() || rest.servers.contains(it.id()));
         Self::of(view).is_some_and(has_all_running)
             && view.load().is_none()
             && view.rules().all_hold()
             && facts.disturbance().is_none()
-            && view.messages_in_flight().all(|flight| flight.due <= latest_arrival)
+            && view.messages_in_flight().all(is_on_time)
     }
 }
 

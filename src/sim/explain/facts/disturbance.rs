@@ -32,19 +32,27 @@ pub(crate) enum Disturbance {
 pub(crate) struct SlowRoundTrip {
     delay_max: u64,
     sync_ticks: u64,
+    /// What latency adds to the shortest round trip to a majority. `None` if no link has a latency.
+    latency: Option<u64>,
     timeouts: (u64, u64),
 }
 
 impl SlowRoundTrip {
     /// A vote request and its reply each wait for the sender's disk before they travel.
     fn ticks(self) -> u64 {
-        2 * (self.delay_max + self.sync_ticks)
+        2 * (self.delay_max + self.sync_ticks) + self.latency.unwrap_or(0)
     }
 
     /// Returns two play statements that fix the problem: one shortens the round trip, the other lengthens the election
     /// timeout.
     pub(crate) fn remedies(self) -> [String; 2] {
-        let faster = if self.delay_max > self.sync_ticks { "set delay 1" } else { "set sync 0" };
+        let faster = if self.latency > Some(2 * self.delay_max.max(self.sync_ticks)) {
+            "latency off"
+        } else if self.delay_max > self.sync_ticks {
+            "set delay 1"
+        } else {
+            "set sync 0"
+        };
         [faster.to_owned(), format!("set election {}..{}", 2 * self.ticks(), 4 * self.ticks())]
     }
 }
@@ -52,7 +60,17 @@ impl SlowRoundTrip {
 impl fmt::Display for SlowRoundTrip {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ticks = self.ticks();
-        write!(f, "round trip (up to {ticks} ticks) can take longer than the election timeout ")?;
+        if self.latency.is_some() {
+            write!(
+                f,
+                "round trip to a majority can take {ticks} ticks or more, and outlast the election timeout "
+            )?;
+        } else {
+            write!(
+                f,
+                "round trip (up to {ticks} ticks) can take longer than the election timeout "
+            )?;
+        }
         match self.timeouts {
             (shortest, longest) if shortest == longest => write!(f, "({shortest})"),
             (shortest, longest) => write!(f, "({shortest}-{longest})"),
@@ -112,7 +130,9 @@ impl Facts<'_> {
             Some(Disturbance::UnreliableNetwork)
         } else if !self.are_partitions_clean() {
             Some(Disturbance::PartialCut)
-        } else if timeouts.is_some_and(|(shortest, _)| shortest <= self.round_ticks()) {
+        } else if timeouts
+            .is_some_and(|(shortest, _)| shortest <= self.round_ticks_without_latency())
+        {
             Some(Disturbance::ShortTimeout)
         } else {
             None
@@ -120,12 +140,18 @@ impl Facts<'_> {
     }
 
     /// Returns `None` if a round trip always fits into the election timeout, or if any server has a fixed timeout or a
-    /// changed clock rate.
+    /// changed clock rate. With latency, only the fastest majority counts, and only while an election is needed.
     pub(in crate::sim::explain) fn slow_round_trip(&self) -> Option<SlowRoundTrip> {
         let view = self.view;
         let timeouts @ (shortest, _) = view.setup().node.election_ticks?;
         let delay_max = view.network().delay_max();
-        let round_trip = SlowRoundTrip { delay_max, sync_ticks: view.sync_ticks(), timeouts };
+        let latency = match self.leader {
+            _ if !view.network().has_latency() => None,
+            Some(_) => return None,
+            None => Some(self.shortest_round_trip()?.latency),
+        };
+        let round_trip =
+            SlowRoundTrip { delay_max, sync_ticks: view.sync_ticks(), latency, timeouts };
         let follows_setting = |node: NodeView<'_>| {
             node.forced_timeout().is_none() && node.clock_rate() == NORMAL_CLOCK_RATE
         };
@@ -149,8 +175,14 @@ impl Facts<'_> {
         servers.iter().any(|from| servers.iter().any(|to| from != to && network.is_cut(from, to)))
     }
 
-    /// Maximum number of ticks until a leader's next heartbeat has been sent and answered.
+    /// Maximum number of ticks until a leader's next heartbeat has been sent, and answered by all.
     pub(crate) fn round_ticks(&self) -> u64 {
+        self.round_ticks_without_latency()
+            .saturating_add(self.view.network().round_trip_latency_max())
+    }
+
+    /// A lasting latency delays all heartbeats alike, so it leaves the gaps between them as they are.
+    fn round_ticks_without_latency(&self) -> u64 {
         let delay = self.view.network().delay_max();
         let parts = [self.view.setup().node.heartbeat_ticks, delay, delay, self.view.sync_ticks()];
         parts.into_iter().fold(0, u64::saturating_add)

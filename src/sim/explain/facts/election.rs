@@ -13,7 +13,7 @@ use crate::sim::cluster::action::{
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
 
-/// How far a forecast looks ahead, in ticks.
+/// How far a forecast looks ahead, in ticks, besides the latency of a round trip.
 const FORECAST_TICKS_MAX: u64 = 20;
 /// With more messages in flight than this, no advice is computed, because that would slow down drawing.
 const FLIGHTS_MAX: usize = 200;
@@ -325,7 +325,7 @@ impl Forecast {
     fn run(view: ClusterView<'_>, term: Term) -> Self {
         let mut outcome = view.fork();
         let mut buffer = EventBuffer::default();
-        for _ in 0..FORECAST_TICKS_MAX {
+        for _ in 0..FORECAST_TICKS_MAX + view.network().round_trip_latency_max() {
             if is_decided(outcome.view(), term, &buffer.events) {
                 break;
             }

@@ -3,7 +3,7 @@
 //! Separate functions report what is true globally and what a server knows. A prediction states its condition, as in
 //! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 //!
-//! - Begin with [`Facts`], in this file. [`counts`], [`reach`], [`links`] and [`server_status`] add to it.
+//! - Begin with [`Facts`], in this file. [`counts`], [`reach`], [`links`], [`latency`] and [`server_status`] add to it.
 //! - [`change`], [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
 //! - [`situation`] sums it all up, and [`conclusions`] has the states at which a lecturer would stop.
 //! - [`log_tree`] and [`future`] need only the logs, so `exam` uses them too.
@@ -15,6 +15,7 @@ pub(super) mod counts;
 pub(crate) mod disturbance;
 pub(crate) mod election;
 pub(crate) mod future;
+pub(crate) mod latency;
 pub(crate) mod links;
 pub(crate) mod log_tree;
 pub mod reach;

@@ -10,8 +10,8 @@ use crate::raft::node::{MemberChange, Role};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
-    Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
-    RequestTarget,
+    Heal, Links, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick,
+    Request, RequestTarget,
 };
 use crate::sim::cluster::event::{Fact, RequestId};
 use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
@@ -94,8 +94,18 @@ pub(crate) fn wait_for(
     view: ClusterView<'_>,
     is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
 ) -> Result<Prediction, u64> {
-    let lookahead = Lookahead { work_left: Cell::new(WAITING_WORK_MAX), ..Lookahead::new(view) };
+    let lookahead = Lookahead::for_waiting(view);
     lookahead.predict_within(u64::MAX, &[], is_wanted).ok_or(lookahead.ticks_covered.get())
+}
+
+/// Like [`wait_for`], but after a statement, and for at most `ticks_max` ticks.
+pub(crate) fn wait_after(
+    view: ClusterView<'_>,
+    statement: &Suggestion,
+    ticks_max: u64,
+    is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
+) -> Option<Prediction> {
+    Lookahead::for_waiting(view).predict_within(ticks_max, &[statement], is_wanted)
 }
 
 impl Suggestion {
@@ -143,6 +153,10 @@ impl Suggestion {
         if network.holds().next().is_some() || view.messages_in_flight().any(|flight| flight.held) {
             suggestions.push(Self::new("release", Action::Network(NetworkAction::Release(None))));
         }
+        if network.has_latency() {
+            let action = Action::Network(NetworkAction::Latency(Links::ALL, 0));
+            suggestions.push(Self::new("latency off", action));
+        }
         for rule in view.rules().off() {
             suggestions.push(Self::new(format!("mend {rule}"), Action::SetRule(rule, true)));
         }
@@ -176,6 +190,10 @@ impl Suggestion {
 impl<'a> Lookahead<'a> {
     pub(crate) fn new(view: ClusterView<'a>) -> Self {
         Self { view, work_left: Cell::new(WORK_MAX), ticks_covered: Cell::new(0) }
+    }
+
+    fn for_waiting(view: ClusterView<'a>) -> Self {
+        Self { work_left: Cell::new(WAITING_WORK_MAX), ..Self::new(view) }
     }
 
     /// Finds ways to reach the wanted event, each as a line of statements with its predicted result. Tries waiting, and
@@ -291,13 +309,15 @@ impl<'a> Lookahead<'a> {
         }
     }
 
-    /// How far to look ahead: several election timeouts, and beyond the last timer that is running.
+    /// How far to look ahead: several election timeouts, and beyond the last timer that is running. Latency adds
+    /// to that twice: for an election, and for a commit.
     fn horizon_ticks(&self) -> u64 {
         let timeout_max = self.view.setup().node.election_ticks.map_or(0, |(_, max)| max);
         let timers = self.view.nodes().filter_map(NodeView::election_timer);
         let longest_timer = timers.map(|timer| timer.left).max().unwrap_or(0);
         let horizon = (timeout_max * HORIZON_TIMEOUTS).max(longest_timer + HORIZON_TICKS_MIN);
         horizon.clamp(HORIZON_TICKS_MIN, HORIZON_TICKS_MAX)
+            + 2 * self.view.network().round_trip_latency_max()
     }
 }
 

@@ -6,7 +6,7 @@
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
 use super::outlook::add_wait_for_leader;
-use super::{Answer, AnswerContext, loss};
+use super::{Answer, AnswerContext, latency, loss};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;
 use crate::raft::node::Event;
@@ -341,6 +341,7 @@ fn explain_counting(
     let acknowledged = cx.facts.acknowledged(leader, counted_index);
     let clause = copies_clause(cx, leader, counted_entry);
     answer.add_count_reason(cx, format!("#{counted_index} {clause}"));
+    latency::add_round_trip(cx, id, answer);
     if !copies.is_enough() {
         let more_copies = copies.more("copy", "copies");
         answer.add_missing(if counted_index > index {

@@ -7,7 +7,7 @@
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
 use super::outlook::{describe_no_leader, describe_timer};
-use super::{Answer, AnswerContext};
+use super::{Answer, AnswerContext, latency};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
 use crate::raft::node::event::words::Wording;
@@ -35,6 +35,9 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         if role == Role::Leader {
             explain_leader(cx, node, votes, answer);
             return;
+        }
+        if raft.may_campaign().is_ok() {
+            latency::add_slow_election(cx, node, answer);
         }
         if node.is_paused() {
             let paused = cx.facts.view.paused_word();
@@ -162,6 +165,7 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answ
     } else if let Some(shortfall) = cx.describe_lacking_majority(node) {
         answer.add_count_reason(cx, format!("but {shortfall} to commit anything new"));
     }
+    latency::add_round_trip(cx, id, answer);
     let steps_down = is_event(id, EventKind::SteppedDown);
     if let Some(prediction) = cx.lookahead.predict(&[], &steps_down) {
         let explanation = prediction.explain(cx.run);

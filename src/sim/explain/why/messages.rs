@@ -1,7 +1,7 @@
 //! Answers about a message: why it is still in flight and what it will cause, or what became of it.
 
 use super::ahead::{Suggestion, is_delivery};
-use super::{Answer, AnswerContext};
+use super::{Answer, AnswerContext, latency};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::event::words::ticks;
 use crate::raft::transport::{Envelope, InFlight, Message, MessageNumber};
@@ -20,6 +20,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
         describe_flight(cx, flight),
         flight.sent
     ));
+    latency::add_link(cx, flight.envelope.from, flight.envelope.to, &mut answer);
     let is_consequence = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
     };

@@ -8,6 +8,7 @@
 
 pub(crate) mod ahead;
 pub mod commits;
+mod latency;
 pub mod leading;
 mod loss;
 pub mod messages;

@@ -61,7 +61,9 @@ impl Facts<'_> {
             }
             waiting.is_empty()
         });
-        end.err().filter(|ticks_searched| *ticks_searched >= HORIZON_TICKS_MIN)?;
+        // A vote on a slow link does arrive.
+        let ticks_needed = HORIZON_TICKS_MIN + self.view.network().round_trip_latency_max();
+        end.err().filter(|ticks_searched| *ticks_searched >= ticks_needed)?;
         let stalled = waiting.intersection(asked_again);
         let candidate = stalled.iter().find_map(candidate_of)?;
         let voters = stalled.iter().filter(|voter| candidate_of(*voter) == Some(candidate));

@@ -4,7 +4,7 @@ use super::ahead::{Suggestion, is_answer, is_delivery, is_event, wait_for};
 use super::leading::describe_candidacy;
 use super::messages::describe_flight;
 use super::outlook::{add_wait_for_leader, describe_no_leader, describe_timer};
-use super::{Answer, AnswerContext, commits};
+use super::{Answer, AnswerContext, commits, latency};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::event::words::up_to;
 use crate::raft::node::event::words::{count, ticks};
@@ -42,10 +42,14 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         return;
     }
     match raft.role() {
-        Role::Leader => explain_leader(cx, node, answer),
+        Role::Leader => {
+            explain_leader(cx, node, answer);
+            latency::add_round_trip(cx, id, answer);
+        }
         Role::Candidate | Role::PreCandidate => {
             let (rule, text) = describe_candidacy(cx, node, votes);
             answer.add_rule_reason(rule, text);
+            latency::add_slow_election(cx, node, answer);
         }
         Role::Follower | Role::Learner => explain_follower(cx, node, answer),
     }
@@ -156,6 +160,9 @@ fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
         ),
         None => format!("{id} {}; {timer}", describe_no_leader(cx, node)),
     });
+    if let Some(leader) = node.leader() {
+        latency::add_link(cx, leader, id, answer);
+    }
     answer.advise(cx, &[Suggestion::elect(id)], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Delivered { .. } | Fact::Node(Event::Campaign { .. }))

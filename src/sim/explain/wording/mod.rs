@@ -10,6 +10,7 @@ mod circumstances;
 pub(crate) mod client_texts;
 pub(crate) mod conclusions;
 pub(crate) mod disk_write;
+pub(super) mod latency;
 pub(crate) mod names;
 pub(crate) mod processes;
 mod refusals;

@@ -2,6 +2,7 @@
 //!
 //! Later sentences are left out if there is no room, so none may depend on a later one.
 
+use super::latency::{describe_round_trip, describe_slow_candidate, describe_write_time};
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
 use super::removed::describe_suffix;
 use super::{Circumstances, FORGOTTEN};
@@ -111,7 +112,8 @@ fn describe_situation(
             let defeat = describe_defeat(candidates, term, absent);
             one_or_two_sentences(needs_timeout, defeat, NEEDS_TIMEOUT)
         }
-        Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
+        Situation::Candidate { node, votes, phase } => describe_slow_candidate(context.facts, node)
+            .map_or_else(|| describe_candidate(node, votes, phase), |sentence| vec![sentence]),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
             format!("The winner needs {}: a majority.", majority_text(voters)),
@@ -218,6 +220,12 @@ fn describe_led(
     naming: Naming,
 ) -> Vec<String> {
     let (id, term) = (leader.id(), leader.hard_state().term);
+    if matches!(news, LeaderNews::Agreed | LeaderNews::Idle)
+        && let Some(write_time) = describe_write_time(context.facts)
+    {
+        // There is room for little else.
+        return vec![format!("{id} leads term {term}."), write_time];
+    }
     let mut sentences = vec![match news {
         LeaderNews::Won(votes) => {
             format!("{id} won with a majority, {votes} votes.")
@@ -233,6 +241,7 @@ fn describe_led(
         }
         LeaderNews::Idle => format!("{id} leads term {term}."),
     }];
+
     if reached.counted() != reached.voters() {
         let server = voter_noun(context, reached);
         sentences.push(format!("With {reached} {server}s up, it still has a majority."));
@@ -472,7 +481,11 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     ]
 }
 
+/// What a write waits for.
 fn commit_rule(context: &SituationContext<'_>, voters: Tally) -> String {
+    if let Some(round_trip) = describe_round_trip(context.facts, voters.server()) {
+        return round_trip;
+    }
     let noun = if context.facts.are_all_servers_voters(voters) { "" } else { " voters" };
     format!("It commits the entry once it knows that {}{noun} have it.", majority_text(voters))
 }

@@ -19,6 +19,7 @@ mod deletions;
 mod elections;
 mod joint;
 mod judge;
+mod latency;
 mod now;
 mod ordinary_runs;
 mod pane_text;
@@ -35,10 +36,11 @@ use super::state::Verdict;
 use crate::support::effort::short_or_long;
 use crate::support::loops::LoopGuard;
 use coverage::Coverage;
-use granary::cluster::action::Request;
+use granary::cluster::action::{Link, Links, NetworkAction, Request};
 use granary::cluster::{Action, EventBuffer, PlanStatus, Setup};
 use granary::explain::claim::Claim;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
+use granary::ids::NodeId;
 use granary::node::{RULES, Rules};
 use granary::play::print::{action_text, header_text};
 use granary::play::{Instruction, Play, Run, parse_play};
@@ -86,6 +88,7 @@ const PICTURES: &[(&[&str], PictureJudge)] = &[
     (repair::KINDS, repair::check),
     // `ordinary_runs` demands that each of its kinds is judged.
     (&[], waiting::check),
+    (&[], latency::check),
 ];
 
 /// The seeds that `GRANARY_CLAIMS` asks for, or else these.
@@ -160,6 +163,30 @@ fn random_runs_claim_nothing_false() {
     assert!(missing.is_empty(), "never judged in a random run: {missing:?}");
     let waived = coverage.mostly_waived();
     assert!(waived.is_empty(), "not judged in most cases: {waived:?}");
+}
+
+/// `fuzz` sets no latency, so these runs get one at the start, and another halfway through their faults.
+#[test]
+fn random_runs_with_latency_claim_nothing_false() {
+    let mut wrong = Vec::new();
+    for (seed, is_pipelining) in with_either_setting(seeds_or(short_or_long(0..3, 0..24))) {
+        let rules = rules_of(seed, is_pipelining);
+        let options = FuzzOptions { ticks: Some(TICKS), rules, ..FuzzOptions::default() };
+        let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
+        let (setup, mut actions) = (outcome.case.setup, outcome.ending.done);
+        let server = NodeId(1 + seed % setup.nodes);
+        let to_first = Links::OneWay(Link { from: None, to: Some(NodeId(1)) });
+        let latency = |links, ticks| Action::Network(NetworkAction::Latency(links, ticks));
+        actions.insert(outcome.ending.fault_count / 2, latency(to_first, 1 + seed % 5));
+        actions.insert(0, latency(Links::Of(server), 1 + seed * 5 % 12));
+        let every = outcome.ending.fault_count.div_ceil(MOMENTS).max(1);
+        let is_asked = |done: usize| done.is_multiple_of(every) && done <= every * MOMENTS;
+        if let Err(why) = follow(setup.clone(), &actions, is_asked, &mut Coverage::default()) {
+            report(&format!("latency-{seed}-{is_pipelining}"), &setup, &actions, &why);
+            wrong.push(seed);
+        }
+    }
+    assert!(wrong.is_empty(), "something false is claimed in the seeds {wrong:?}");
 }
 
 /// The plays cover what random runs rarely do, such as timers that are off, and each claim that was once false.

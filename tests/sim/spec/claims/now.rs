@@ -7,7 +7,7 @@ use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
-use super::{deletions, waiting};
+use super::{deletions, latency, waiting};
 use crate::support::loops::LoopGuard;
 use crate::support::window::blank_app;
 use crate::support::window::frame_text::{blank, now_lines};
@@ -49,6 +49,11 @@ pub fn one_way_kinds() -> impl Iterator<Item = &'static str> {
     ONE_WAY_SENTENCES.iter().map(|(pattern, _)| *pattern)
 }
 
+/// The further kinds that it counts while links have a latency.
+pub fn latency_kinds() -> impl Iterator<Item = &'static str> {
+    LATENCY_SENTENCES.iter().map(|(pattern, _)| *pattern)
+}
+
 /// Whether a sentence is true. It gets the numbers of the whole text up to its own end.
 type Judge = fn(&Moment<'_>, &[u64]) -> bool;
 
@@ -66,7 +71,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN's #N must go", |m, n| {
         let term = m.s(n[0]).memory.term_at(n[1]).expect("it has the entry");
         !m.truth.is_committed(LogPosition { index: Index(n[1]), term: Term(term) })
-            && m.eventually_holds("tick 150", |spec| {
+            && m.eventually_holds(&m.wait(150, 10), |spec| {
                 spec.servers[&n[0]].memory.term_at(n[1]) != Some(term)
             })
     }),
@@ -95,7 +100,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let has_new_leader =
             |spec: &Spec| leaders(spec).any(|s| m.leaders().all(|old| s.term() > old.term()));
         m.s(n[0]).commit < m.truth.committed_index()
-            && m.eventually_holds("tick 150", |spec| has_learnt(spec) || has_new_leader(spec))
+            && m.eventually_holds(&m.wait(150, 10), |spec| has_learnt(spec) || has_new_leader(spec))
     }),
     ("The vote is split: no server can win term N", |m, n| {
         !m.eventually_holds("heal; restart all; tick 30", |spec| {
@@ -328,6 +333,48 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("There is no leader", |m, _| m.leaders().count() == 0),
 ];
 
+const LATENCY_SENTENCES: &[(&str, Judge)] = &[
+    ("A write takes N ticks: a round trip to the fastest majority", |m, n| {
+        m.is_write_time(n, 1, false)
+    }),
+    ("A write takes N-N ticks: a round trip to the fastest majority", |m, n| {
+        m.is_write_time(n, 2, false)
+    }),
+    ("A write takes N ticks: a sync, and a round trip to a majority", |m, n| {
+        m.is_write_time(n, 1, true)
+    }),
+    ("A write takes N-N ticks: a sync, and a round trip to a majority", |m, n| {
+        m.is_write_time(n, 2, true)
+    }),
+    ("A round trip to its fastest majority takes N ticks", |m, n| {
+        m.is_round_trip(n[0], &n[n.len() - 1..])
+    }),
+    ("A round trip to its fastest majority takes N-N ticks", |m, n| {
+        m.is_round_trip(n[0], &n[n.len() - 2..])
+    }),
+    (
+        "sN cannot win: a round trip to a majority takes N ticks, and its timeout at most N",
+        is_too_far,
+    ),
+    (
+        "sN cannot win: a round trip to a majority takes N-N ticks, and its timeout at most N",
+        is_too_far,
+    ),
+    (
+        "A round trip to a majority can take N ticks or more, and outlast the election timeout (N-N)",
+        |m, n| {
+            let view = m.run.view();
+            let voters = m.up().filter(|s| !s.paused && s.voters.contains(&s.id));
+            let round_trips = voters.filter_map(|s| latency::round_trip(m.truth, view, s.id));
+            let shortest = round_trips.map(|[_, most]| most + 2 * view.sync_ticks()).min();
+            // With a rule off, a majority may mean something else.
+            (shortest == Some(n[0]) || !m.truth.rules.all_hold())
+                && view.setup().node.election_ticks == Some((n[1], n[2]))
+                && n[0] > n[1]
+        },
+    ),
+];
+
 const ONE_WAY_SENTENCES: &[(&str, Judge)] = &[
     ("sN acts as leader, and hears N of N", |m, n| {
         m.counts_links(n, |id, from| m.delivers(from, id))
@@ -416,7 +463,7 @@ fn is_in_minority(m: &Moment<'_>, n: &[u64]) -> bool {
 fn restarts_timers(m: &Moment<'_>, n: &[u64]) -> bool {
     let mut timers: Vec<_> =
         m.up().filter(|s| s.id != n[0] && m.is_voter(s.id)).map(|s| (s.id, s.timer)).collect();
-    m.eventually_holds("tick 40", |spec| {
+    m.eventually_holds(&m.wait(40, 1), |spec| {
         timers.retain_mut(|(id, previous)| {
             let s = &spec.servers[id];
             let has_risen = s.timer.zip(*previous).is_some_and(|(now, before)| now.0 > before.0);
@@ -454,9 +501,27 @@ fn keeps_asking(m: &Moment<'_>, n: &[u64]) -> bool {
 
 fn is_too_slow(m: &Moment<'_>, n: &[u64]) -> bool {
     let view = m.run.view();
-    n[0] == 2 * (m.delay_max() + view.sync_ticks())
+    n[0] == 2 * (m.delay_max() + m.truth.latency.highest() + view.sync_ticks())
         && view.setup().node.election_ticks == Some((n[1], n[2]))
         && n[0] > n[1]
+}
+
+fn is_too_far(m: &Moment<'_>, n: &[u64]) -> bool {
+    let [id, ref round_trip @ .., timeout] = *n else { return false };
+    let (view, term) = (m.run.view(), m.s(id).term());
+    m.is_round_trip(id, round_trip)
+        && latency::longest_timeout(m.truth, view, id) == Some(timeout)
+        && !latency::wins_after(view, id, term)
+        && !m.eventually_holds("tick 150", |spec| {
+            leaders(spec).any(|s| s.id == id && s.term() == term)
+        })
+}
+
+/// Whether every new message in this direction is lost.
+pub fn loses(truth: &Truth, view: ClusterView<'_>, from: u64, to: u64) -> bool {
+    truth.spec.cut.contains(&(from, to))
+        || truth.network.loss_percent == 100
+        || match_every_kind(&view.network().losses().collect::<Vec<_>>(), from, to)
 }
 
 fn has_copied(m: &Moment<'_>, n: &[u64]) -> bool {
@@ -474,7 +539,7 @@ fn are_catching_up(m: &Moment<'_>, n: &[u64]) -> bool {
         };
         m.can_talk(leader.id, *id)
             && !has_caught_up(m.s(*id))
-            && m.eventually_holds("tick 150", is_over)
+            && m.eventually_holds(&m.wait(150, 10), is_over)
     })
 }
 
@@ -492,7 +557,7 @@ fn steps_down_at_first_message(m: &Moment<'_>, n: &[u64]) -> bool {
         in_flight < before && still_leads(spec)
     };
     !m.eventually_holds("tick 30", ignores_news)
-        && m.eventually_holds("tick 30", |spec| !still_leads(spec))
+        && m.eventually_holds(&m.wait(30, 1), |spec| !still_leads(spec))
 }
 
 fn commits_after_write(m: &Moment<'_>, n: &[u64]) -> bool {
@@ -573,11 +638,28 @@ impl Moment<'_> {
         self.ids().filter(move |other| *other != id)
     }
 
-    /// Whether every new message in this direction is lost.
     fn loses(&self, from: u64, to: u64) -> bool {
-        self.truth.spec.cut.contains(&(from, to))
-            || self.truth.network.loss_percent == 100
-            || match_every_kind(&self.run.view().network().losses().collect::<Vec<_>>(), from, to)
+        loses(self.truth, self.run.view(), from, to)
+    }
+
+    fn is_round_trip(&self, id: u64, said: &[u64]) -> bool {
+        latency::round_trip(self.truth, self.run.view(), id)
+            .is_some_and(|it| latency::is_range(said, it))
+    }
+
+    /// Whether the last `count` numbers are the leader's round trip, with a sync or without, and a write takes that long.
+    fn is_write_time(&self, numbers: &[u64], count: usize, has_sync: bool) -> bool {
+        let (view, said) = (self.run.view(), &numbers[numbers.len() - count..]);
+        let round_trip: Vec<_> = said.iter().map(|ticks| ticks - view.sync_ticks()).collect();
+        let expected = said[0]..=said[count - 1];
+        has_sync == (view.sync_ticks() > 0)
+            && self.is_round_trip(numbers[0], &round_trip)
+            && latency::write_ticks(view, *expected.end()).is_some_and(|it| expected.contains(&it))
+    }
+
+    /// A statement that waits this long, and for as many round trips on the slowest link.
+    fn wait(&self, ticks: u64, round_trips: u64) -> String {
+        format!("tick {}", ticks + round_trips * 2 * self.truth.latency.highest())
     }
 
     fn holds(&self, from: u64, to: u64) -> bool {
@@ -708,7 +790,8 @@ impl Moment<'_> {
                 matches!(s.role, Role::Candidate | Role::Leader) && s.term() > self.s(s.id).term()
             };
             // Without a digit, the offer is for the selected server, which is s1.
-            let elect = format!("elect s{}; tick 8", numbers(keys).first().unwrap_or(&1));
+            let elect =
+                format!("elect s{}; {}", numbers(keys).first().unwrap_or(&1), self.wait(8, 1));
             let starts = self.eventually_holds(&elect, |spec| {
                 spec.servers.values().filter(|s| s.up).any(has_begun)
             });
@@ -902,6 +985,7 @@ pub fn check(
             .iter()
             .chain(STALL_SENTENCES)
             .chain(IRREGULAR_SENTENCES)
+            .chain(LATENCY_SENTENCES)
             .chain(ONE_WAY_SENTENCES);
         let known = judges.find(|(known, _)| *known == pattern);
         let (_, is_true) = known.ok_or(format!("`{sentence}` has no judge"))?;

@@ -5,7 +5,7 @@ use super::coverage::Coverage;
 use super::now::actions;
 use super::repair::finish;
 use super::truth::Truth;
-use super::{PictureJudge, clients, now, waiting};
+use super::{PictureJudge, clients, latency, now, waiting};
 use crate::support::effort::short_or_long;
 use crate::tui::logs::what_if_roles::random_edit;
 use granary::play::print::{action_text, header_text, statement_text};
@@ -98,6 +98,22 @@ const STALLS: &[&str] = &[
     "clock A 0; elect A",
     "heal; keep; sync all on; clock all 1; restart all; tick 20",
     "step; step; step",
+];
+
+/// Slow servers, links and data centres, from barely slower to longer than an election timeout.
+const LATENCIES: &[&str] = &[
+    "latency A 3",
+    "latency A 6; submit set x V",
+    "latency A 9; elect A",
+    "latency off; latency A 24",
+    "latency A->B 7",
+    "latency *->A 4",
+    "latency A B | REST 3; tick 12",
+    "latency off; latency A B | REST 11",
+    "latency off; latency A | B | REST 5; crash leader",
+    "latency off; latency A 2; heal; restart all; tick 40; submit set x V",
+    "latency A 0",
+    "latency off",
 ];
 
 /// Moves after which Now must not rely on Raft's guarantees, or on election timers.
@@ -322,6 +338,36 @@ fn waiting_is_promised_only_if_it_helps_with_one_way_cuts_and_stopped_disks() {
     println!("{coverage}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
     let kinds = waiting::kinds().chain(now::stall_kinds());
+    let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
+    assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
+fn now_and_the_answers_are_true_with_latency() {
+    let mut coverage = Coverage::default();
+    let mut wrong = Vec::new();
+    let moves = [MOVES, INTERRUPTIONS, LATENCIES, LATENCIES].concat();
+    for seed in super::seeds_or(short_or_long(0..6, 0..100)) {
+        let header = [PIPELINED, PAPER, TEXTBOOK][usize::try_from(seed % 3).expect("small")];
+        let judges = [now::check, clients::check];
+        wrong.extend(judge_lines(seed, header, &moves, 30, &judges, &mut coverage).err());
+        let judges = [latency::check, waiting::check];
+        wrong.extend(judge_lines(seed, header, LATENCIES, 3, &judges, &mut coverage).err());
+    }
+    let lines = [
+        "elect s1; settle; latency s1 2; tick 20; submit set x 1; tick 30",
+        "latency off; latency s3 9; elect s3; tick; latency *->* 5; crash s1; tick",
+        "latency off; restart s1; elect s2; settle; members s2 s4 s5; latency s4 s5 | s2 3; tick",
+    ];
+    for settings in ["sync 0", "sync 1", "delay 1..2", "delay 1..2; set sync 1"] {
+        let header = format!("cluster 3; set {settings}");
+        let judges = [now::check, latency::check];
+        wrong.extend(judge_play(header, &lines.map(str::to_owned), &judges, &mut coverage).err());
+    }
+    println!("{coverage}");
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    let reasons = [latency::ROUND_TRIP, latency::CANNOT_WIN, latency::MAY_TIME_OUT, latency::LINK];
+    let kinds = now::latency_kinds().chain(reasons);
     let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
 }

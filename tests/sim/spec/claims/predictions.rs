@@ -5,6 +5,7 @@ use super::coverage::Judgement;
 use super::coverage::Ruling::{Judged, Waived};
 use super::truth::Truth;
 use super::waiting::is_win;
+use granary::cluster::action::Links;
 use granary::cluster::action::{
     Action, Cut, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
     NodeSelector, Pick, Request, RequestTarget,
@@ -309,6 +310,7 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
         return Ok(Waived("a rule is off"));
     }
     run_action(&mut copy, &Action::Network(NetworkAction::Release(None)));
+    run_action(&mut copy, &Action::Network(NetworkAction::Latency(Links::ALL, 0)));
     for lost in view.network().losses().filter(|lost| lost.kind.is_some()) {
         run_action(&mut copy, &Action::Network(NetworkAction::Keep(Some(*lost))));
     }

@@ -6,6 +6,7 @@
 use super::super::compare::image_of;
 use super::super::ids::Ids;
 use super::super::state::{Entry, Follower, Image, Role, Server, Spec};
+use super::latency::Latencies;
 use granary::cluster::{ClusterEvent, ClusterView, Fact, NetworkSettings, NodeView};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::wire::members_of;
@@ -21,6 +22,7 @@ pub struct Truth {
     pub follows: bool,
     pub rules: Rules,
     pub network: NetworkSettings,
+    pub latency: Latencies,
     /// Whether all invariants have held. After a violation, "committed" is ambiguous.
     pub is_safe: bool,
     /// The election that each server won last: its votes, its voters, and their two sets under joint consensus.
@@ -56,6 +58,7 @@ impl Truth {
             follows: true,
             rules: view.rules(),
             network: view.setup().network,
+            latency: Latencies::default(),
             is_safe: true,
             won: won.collect(),
             removed: BTreeSet::new(),
@@ -79,6 +82,9 @@ impl Truth {
             self.follows = false;
         }
         for event in events {
+            if let Fact::LatencySet { links, ticks } = &event.fact {
+                self.latency.set(links, *ticks, view.node_count() as u64);
+            }
             if let Fact::Set(setting) = event.fact {
                 setting.put_into(&mut NodeSettings::default(), &mut self.network, &mut 0);
             }

@@ -16,7 +16,7 @@ use granary::play::Run;
 use granary::session::Simulation;
 use granary::transport::MessageKind;
 
-/// No answer looks further ahead than this.
+/// Without latency, no answer looks further ahead than this.
 const PATIENCE_TICKS: u64 = 200;
 
 /// Whether a phrase is true.
@@ -55,6 +55,8 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 /// A phrase of an answer, with the numbers before and after it in its sentence.
 struct Phrase<'a> {
     view: ClusterView<'a>,
+    /// How far an answer may have looked ahead.
+    patience: u64,
     /// The server that the question is about.
     server: Option<NodeId>,
     before: Vec<u64>,
@@ -114,10 +116,10 @@ fn is_timeout(event: &ClusterEvent) -> bool {
 fn is_helped_by_waiting(phrase: &Phrase<'_>) -> bool {
     let view = phrase.view;
     let Some(leader) = view.leader().and_then(|id| view.node(id)) else {
-        return phrase.comes_within(PATIENCE_TICKS, is_win);
+        return phrase.comes_within(phrase.patience, is_win);
     };
     if leader.commit_index() < leader.log().last_index() {
-        return phrase.comes_within(PATIENCE_TICKS, is_commit);
+        return phrase.comes_within(phrase.patience, is_commit);
     }
     let state = |node: NodeView<'_>| {
         let leads = node.leader() == Some(node.id());
@@ -128,7 +130,7 @@ fn is_helped_by_waiting(phrase: &Phrase<'_>) -> bool {
     let serves_client =
         |event: &ClusterEvent| is_win(event) || matches!(event.fact, Fact::Answered { .. });
     let mut copy = view.fork();
-    (0..PATIENCE_TICKS).any(|_| {
+    (0..phrase.patience).any(|_| {
         pass(&mut copy, 1, serves_client).is_some()
             || !copy.view().nodes().map(state).eq(view.nodes().map(state))
     })
@@ -191,8 +193,14 @@ pub fn is_kept_waiting(view: ClusterView<'_>, candidate: NodeId, voter: NodeId) 
     pass(&mut view.fork(), 2 * timeout_max, ends_the_wait).is_none() && vote_count > 1
 }
 
-pub fn check(simulation: &Simulation, run: &Run, _: &Truth, coverage: &mut Coverage) -> Verdict {
+pub fn check(
+    simulation: &Simulation,
+    run: &Run,
+    truth: &Truth,
+    coverage: &mut Coverage,
+) -> Verdict {
     let view = run.view();
+    let patience = PATIENCE_TICKS + 4 * truth.latency.highest();
     let mut questions = vec![(WhyQuestion::Nothing, None)];
     for id in view.nodes().map(NodeView::id) {
         questions.push((WhyQuestion::Waits(id), Some(id)));
@@ -203,8 +211,13 @@ pub fn check(simulation: &Simulation, run: &Run, _: &Truth, coverage: &mut Cover
         for reason in &answer.reasons {
             for (words, is_true) in PHRASES {
                 let Some((before, after)) = reason.text.split_once(words) else { continue };
-                let phrase =
-                    Phrase { view, server, before: numbers(before), after: numbers(after) };
+                let phrase = Phrase {
+                    view,
+                    patience,
+                    server,
+                    before: numbers(before),
+                    after: numbers(after),
+                };
                 demand!(is_true(&phrase), "`{words}` is false, in {:#?}", answer.lines());
                 coverage.judged(words);
             }

@@ -186,7 +186,8 @@ impl<'a> Majority<'a, '_> {
 
     pub(super) fn awaiting_timeout(&self) -> Option<Situation<'a>> {
         let rank = |node: &NodeView<'_>| {
-            (node.log().last().recency(), node.hard_state().term, Reverse(node.id()))
+            let latency = self.facts.round_trip(node.id()).map(|it| it.latency);
+            (node.log().last().recency(), node.hard_state().term, Reverse((latency, node.id())))
         };
         // A vote restarts the voter's timer, even if it is granted for the second time.
         let may_get_vote = |node: NodeView<'_>| {
@@ -209,7 +210,10 @@ impl<'a> Majority<'a, '_> {
                 || settings.election_ticks.is_none()
                 || self.nodes().any(|node| node.saves_pending() > 0)
                 || best.hard_state().term < self.term());
-        let is_ready = !is_voting && !may_be_refused && self.would_get_majority(best);
+        let is_ready = !is_voting
+            && !may_be_refused
+            && !self.facts.may_time_out_first(best)
+            && self.would_get_majority(best);
         let favourite = if is_ready { Some(best.id()) } else { None };
         Some(Situation::NoLeader { favourite, are_timers_undisturbed })
     }
