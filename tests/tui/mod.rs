@@ -13,6 +13,7 @@ mod elections;
 mod extreme_input;
 mod help;
 mod keys;
+mod latency;
 mod layers;
 mod layout;
 mod lessons;

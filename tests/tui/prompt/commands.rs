@@ -256,10 +256,10 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         ("flush", "reboot s2", "crash s2; restart s2"),
         ("flush", "reboot the leader", "crash s1; restart s1"),
         ("crash s2", "reboot 2", "restart s2"),
-        ("flush", "slow s1 s2", "hold s1->s2, set delay 3"),
-        ("flush", "delay s3 s2 200ms", "hold s3->s2, set delay 3"),
+        ("flush", "slow s1 s2", "latency s1 | s2 3, set delay 3"),
+        ("flush", "delay s3 s2 200ms", "latency s3 | s2 3, set delay 3"),
         ("flush", "random faults", "chaos on"),
-        ("flush", "slow down s3", "hold *->s3, set delay 3"),
+        ("flush", "slow down s3", "latency s3 3, set delay 3"),
     ] {
         assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");
     }

@@ -48,7 +48,10 @@ pub(crate) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
         Some((answered, has_newer_request))
             if is_visible(view, answered) && is_recently_answered(view, answered) =>
         {
-            if has_newer_request {
+            // On slow links, a load always has a write pending, which would hide how long its writes take.
+            let has_slow_load =
+                view.cluster.load().is_some() && view.cluster.network().has_latency();
+            if has_newer_request && !has_slow_load {
                 [newest, oldest, Some(answered)]
             } else {
                 [Some(answered), oldest, newest]

@@ -155,6 +155,7 @@ fn unless_cut(view: &View<'_>) -> Option<&'static str> {
     }
     let loses_by_chance = network.settings().loss_percent > 0;
     Some(match (loses_by_chance, network.has_filters()) {
+        (false, false) if network.has_latency() => "no link is cut: :latency off ends the latency",
         (false, false) => "no link is cut",
         (false, true) => "no link is cut: :keep ends a `lose`, and :release ends a `hold`",
         (true, false) => "no link is cut: :set loss 0 stops the network from losing messages",

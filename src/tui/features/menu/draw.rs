@@ -7,12 +7,13 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::action::{
-    Damage, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction, NodeSelector,
-    Pick, Request, RequestTarget,
+    Damage, Links, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
+    NodeSelector, Pick, Request, RequestTarget,
 };
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::play::Instruction;
 use crate::sim::play::print::{action_text, statement_text, value_text};
+use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::sim::play::verbs::{verb_named, verb_of};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -206,6 +207,7 @@ impl MenuBuilder<'_> {
         self.add_key(BindingId::Write, "set, get or delete a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
         self.add_key(BindingId::PauseServer, name, obstacle_if_down(node));
+        self.add_latency_row(id);
 
         let about = "It answers at once, even if it is behind.";
         let peek_prompt = MenuAction::OpenPrompt(format!("peek {id} "), example_key(node));
@@ -234,6 +236,26 @@ impl MenuBuilder<'_> {
             "read ".to_owned(),
             example_key(self.view.facts.leader.unwrap_or(node)),
         )
+    }
+
+    fn add_latency_row(&mut self, id: NodeId) {
+        let cluster = self.view.cluster;
+        let (ticks, name, about) = if cluster.network().ends_of_slow_links().contains(id) {
+            (0, "end its latency", "New messages to and from it take no extra ticks.")
+        } else {
+            (
+                EXAMPLE_TICKS,
+                "slow its links",
+                "New messages to and from it take longer, but they all arrive.",
+            )
+        };
+        let action = Action::Network(NetworkAction::Latency(Links::Of(id), ticks));
+        self.add_action(
+            action,
+            name,
+            about,
+            obstacle_if(cluster.node_count() == 1, "it has no links"),
+        );
     }
 
     /// Adds the transfer of leadership to a server or, if it leads, from it to the best successor.

@@ -57,7 +57,12 @@ pub(super) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<Strin
         return None;
     }
     let usage = verb_named(verb)?.usage.first()?;
-    let value = if read_setting(app, name, &value).is_ok() { &value } else { "VALUE" };
+    let value = match read_setting(app, name, &value) {
+        Ok(_) => &value,
+        // The links of `latency` can begin with a digit too.
+        Err(_) if verb == "latency" => return None,
+        Err(_) => "VALUE",
+    };
     Some(format!("type `set {name} {value}` to change the setting, or else `{usage}`"))
 }
 

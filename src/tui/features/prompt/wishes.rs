@@ -3,8 +3,10 @@
 use super::hints::check_server;
 use super::statements::read_as_play;
 use crate::raft::ids::NodeId;
-use crate::sim::cluster::NodeView;
+use crate::sim::cluster::{LATENCY_MAX, NodeView};
+use crate::sim::play::print::statement_text;
 use crate::sim::play::typed_server;
+use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::tui::parsers::{first_word, is_one_of};
 use crate::tui::state::App;
 use crate::tui::view_model::keymap::BindingId;
@@ -55,7 +57,13 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         return advise_on_time(app, rest);
     }
     let view = app.simulation.view();
-    let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
+    if let Some(advice) = advise_on_links(app, verb, rest) {
+        return Some(advice);
+    }
+    // The parser has the better advice for a `latency` that has only servers and numbers.
+    let is_for_parser = is_one_of(verb, "latency")
+        && rest.split_whitespace().all(|word| typed_server::parse(word).is_some());
+    let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>') && !is_for_parser;
     let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
     if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
         return Some("did you mean `chaos on`?".to_owned());
@@ -74,6 +82,11 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
         .collect::<Option<_>>()?;
     let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
+    let ticks = rest
+        .split(' ')
+        .find_map(|word| word.parse().ok())
+        .filter(|it| (1..=LATENCY_MAX).contains(it))
+        .unwrap_or(EXAMPLE_TICKS);
     let advice = match servers[..] {
         [server] if is_election && view.leader() == Some(server) => {
             format!("{server} is already the leader")
@@ -91,8 +104,10 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
                 keys_for_server(&app.view(), server, app.view().keymap.binding(BindingId::Details));
             format!("press Esc, then {keys} for the details of {server}")
         }
-        [server] if is_delay => advise_on_delay(&format!("*->{server}")),
-        [from, to] if is_delay && from != to => advise_on_delay(&format!("{from}->{to}")),
+        [server] if is_delay => advise_on_delay(&format!("latency {server} {ticks}")),
+        [from, to] if is_delay && from != to => {
+            advise_on_delay(&format!("latency {from} | {to} {ticks}"))
+        }
         _ => return None,
     };
     let unknown_server = servers.iter().find_map(|server| check_server(app, *server).err());
@@ -129,8 +144,28 @@ fn advise_on_time(app: &App, arguments: &str) -> Option<String> {
     }
 }
 
-fn advise_on_delay(link: &str) -> String {
-    format!("type `hold {link}` to hold its messages, or `set delay 3` to slow all links")
+/// The advice for `slow` or `set delay`, if the rest of the line would suit `latency`, with or without its ticks.
+fn advise_on_links(app: &App, verb: &str, rest: &str) -> Option<String> {
+    let links = match first_word(rest) {
+        // After the setting, a number is a value and not a server.
+        (name, value)
+            if is_one_of(verb, "set")
+                && is_one_of(name, DELAY_VERBS)
+                && !value.starts_with(|first: char| first.is_ascii_digit()) =>
+        {
+            value
+        }
+        _ if is_one_of(verb, "slow") => rest,
+        _ => return None,
+    };
+    let lines = [format!("latency {links}"), format!("latency {links} {EXAMPLE_TICKS}")];
+    let statements = lines.iter().find_map(|line| read_as_play(app, line).ok())?;
+    let statement = statement_text(statements.first()?);
+    (statement != "latency off").then(|| advise_on_delay(&statement))
+}
+
+fn advise_on_delay(statement: &str) -> String {
+    format!("type `{statement}` to slow those links, or `set delay 3` to slow all")
 }
 
 fn is_number(word: &str) -> bool {

@@ -8,6 +8,7 @@ use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::SIZE_MIN;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::latency;
 use crate::tui::view_model::words::{self, split_in_short, stale_badge};
 use crate::tui::view_model::{ServerStatus, View};
 use ratatui::buffer::Buffer;
@@ -149,7 +150,7 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
     pen.skip(1).number(tick, tick_width, theme.loud().bold());
 }
 
-/// Draws the leader and the connectivity into a row of `width` columns. `name_width` is 0 if the program's name is not shown.
+/// Draws the leader, the connectivity and the latency into a row of `width` columns. `name_width` is 0 if the program's name is not shown.
 fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>) {
     let leader_column = (name_width + LEADER_COLUMN).max(pen.column());
     let is_wide = name_width > 0;
@@ -159,7 +160,11 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
     let connectivity = connectivity_field(view);
     let later_fields = stale_leader.iter().chain(&process_fields).chain([&connectivity]);
     let later_width = cells(later_fields.map(|field| field.width() + FIELD_GAP).sum::<usize>());
-    let width_after = later_width.saturating_add(ALL_CLEAR_WIDTH_MIN);
+    let latency = latency::wordings(view);
+    let last_width = latency
+        .first()
+        .map_or(ALL_CLEAR_WIDTH_MIN, |text| cells(usize::from(columns(text)) + FIELD_GAP));
+    let width_after = later_width.saturating_add(last_width);
     let leader = leader_field(view, width.saturating_sub(leader_column), width_after);
     pen.go_to(leader_column).line(&leader);
     pen.go_to((leader_column + LEADER_WIDTH).max(pen.column()));
@@ -180,6 +185,12 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
     let fits = |field: &Line<'_>| pen.room() > cells(field.width()).saturating_add(gap);
     if let Some(field) = [connectivity].into_iter().chain(warning).find(fits) {
         pen.skip(gap).line(&field);
+        gap = 2;
+    }
+    // Naming the links matters more than a wide gap.
+    if let Some(text) = latency.iter().find(|text| pen.room() > columns(text)) {
+        let gap = gap.min(pen.room() - columns(text));
+        pen.skip(gap).text(text, view.theme.loud().bold());
     }
 }
 

@@ -9,7 +9,7 @@ use crate::tui::state::Scene;
 use crate::tui::state::layout::split_left;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::{ServerStatus, View};
+use crate::tui::view_model::{ServerStatus, View, latency};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -92,6 +92,12 @@ pub(super) fn draw_headline(
     if headlines_fit(&parts, &status_with_clock, area.width) {
         status = status_with_clock;
     }
+
+    let with_latency = latency::wordings(view)
+        .into_iter()
+        .map(|text| format!("{text}  {status}"))
+        .find(|it| headlines_fit(&parts, it, area.width));
+    let status = with_latency.unwrap_or(status);
 
     let fits = headlines_fit(&parts, &status, area.width);
     let left = Rect { width: area.width.saturating_sub(columns(&status) + 1), ..area };

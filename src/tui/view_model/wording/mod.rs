@@ -1,6 +1,7 @@
 //! Turns values and events into the text that several panes show.
 
 mod feed_words;
+pub(crate) mod latency;
 pub(crate) mod rpc_lines;
 pub(crate) mod shorten;
 pub(crate) mod words;
