@@ -138,8 +138,13 @@ fn first_questions_get_their_answers() {
         ("does a candidate give up when a majority refuses", "It stays a candidate until"),
         ("what does a node save to disk", "counted its copy (Figure 2)."),
         ("retry", "send `x=5 c1:1` twice"),
-        ("does one slow follower hold up the others", "granary-tui slow-minority"),
-        ("how do I make one server slow", "granary-tui slow-minority"),
+        ("does one slow follower hold up the others", "granary-tui data-centres"),
+        ("how do I make one server slow", "granary-tui data-centres"),
+        ("slow follower", ":latency s3 5"),
+        ("stragglers", "granary-tui data-centres"),
+        ("raft over a WAN", "granary-tui data-centres"),
+        ("geo-replication", ":latency s1 s2 |"),
+        ("how do I simulate two data centres", "granary-tui data-centres"),
     ] {
         let said = help_for(question);
         assert!(said.contains(answer), "{question}: {said}");

@@ -37,6 +37,7 @@ shipped![
     "first-election",
     "split-vote",
     "slow-minority",
+    "data-centres",
     "minority-leader",
     "crash-and-recover",
     "log-conflict-repair",

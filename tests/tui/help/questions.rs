@@ -19,7 +19,7 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("which server can get elected", "Who can be elected"),
     ("is a committed entry ever deleted", "committed entry be lost"),
     ("what if two writes are sent at once", "concurrent writes"),
-    ("nodes in separate datacenters", "different data centers"),
+    ("nodes in separate datacenters", "different data centres"),
     ("can a replaced leader still commit", "has been replaced"),
     ("enter the logs from an exam", "Enter the logs from your homework"),
     ("could these logs occur", "my own logs"),
@@ -623,7 +623,10 @@ fn what_the_answers_predict_happens() {
             "can depose a leader and still be refused",
             "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect s1 role=follower term=2; expect s2 votes={s2}",
         ),
-        ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
+        (
+            "adds 5 ticks to all messages to and from s2",
+            "latency s2 5; submit x=1; tick 5; expect s2 len=1; tick; expect s2 len=2",
+        ),
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
     ] {
         assert!(collapse_whitespace(ANSWERS).contains(claim), "{claim}");

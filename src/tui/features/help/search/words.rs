@@ -56,7 +56,7 @@ pub(super) fn usual_spelling(word: &str) -> Cow<'_, str> {
     const BEGINNINGS: [(&str, &str); 8] = [
         ("analyz", "analys"),
         ("behavior", "behaviour"),
-        ("centre", "center"),
+        ("center", "centre"),
         ("color", "colour"),
         ("favor", "favour"),
         ("gray", "grey"),
