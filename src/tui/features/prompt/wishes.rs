@@ -82,11 +82,7 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
         .collect::<Option<_>>()?;
     let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
-    let ticks = rest
-        .split(' ')
-        .find_map(|word| word.parse().ok())
-        .filter(|it| (1..=LATENCY_MAX).contains(it))
-        .unwrap_or(EXAMPLE_TICKS);
+    let ticks = latency_in(rest);
     let advice = match servers[..] {
         [server] if is_election && view.leader() == Some(server) => {
             format!("{server} is already the leader")
@@ -162,6 +158,12 @@ fn advise_on_links(app: &App, verb: &str, rest: &str) -> Option<String> {
     let statements = lines.iter().find_map(|line| read_as_play(app, line).ok())?;
     let statement = statement_text(statements.first()?);
     (statement != "latency off").then(|| advise_on_delay(&statement))
+}
+
+/// The first number in a text, if it can be a latency, and otherwise an example.
+fn latency_in(text: &str) -> u64 {
+    let number = text.split(' ').find_map(|word| word.parse().ok());
+    number.filter(|ticks| (1..=LATENCY_MAX).contains(ticks)).unwrap_or(EXAMPLE_TICKS)
 }
 
 fn advise_on_delay(statement: &str) -> String {
