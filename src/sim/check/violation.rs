@@ -87,10 +87,8 @@ impl Violation {
         if !rotted.is_empty() {
             clauses.push(format!("after synced data on {} was damaged", rotted.listed()));
         }
-        if !self.lease_faults().is_empty() {
-            let faults = join_with("and", self.lease_faults());
-            clauses.push(format!("because the lease failed: {faults}"));
-        }
+        clauses
+            .extend(self.lease_failure().map(|cause| format!("because the lease failed: {cause}")));
         clauses.extend(self.start_doubt.map(|doubt| {
             let fault = match doubt {
                 StartDoubt::Impossible => "cannot occur in Raft",
@@ -101,11 +99,13 @@ impl Violation {
         if clauses.is_empty() { "with all rules on".to_owned() } else { clauses.join(", ") }
     }
 
-    /// What the user did to the clocks, if this is a stale read by lease.
-    pub(crate) fn lease_faults(&self) -> &[LeaseFault] {
+    /// What broke the lease, such as `s1's clock ran slow`; `None` unless a clock or an early election caused a stale read.
+    pub fn lease_failure(&self) -> Option<String> {
         match &self.kind {
-            ViolationKind::StaleRead(faults) => faults,
-            ViolationKind::TooFewVotes | ViolationKind::Other => &[],
+            ViolationKind::StaleRead(faults) if !faults.is_empty() => {
+                Some(join_with("and", faults))
+            }
+            _ => None,
         }
     }
 

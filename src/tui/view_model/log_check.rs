@@ -442,7 +442,9 @@ pub(crate) fn next_index_move(
         }
         _ => None,
     };
-    let Message::AppendEntries(append) = &message.flight.envelope.message else {
+    let (Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }) =
+        &message.flight.envelope.message
+    else {
         return message.decisions().find_map(move_in).filter(is_in_effect);
     };
     let events = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);

@@ -81,7 +81,7 @@ fn each_term_of_the_paper_opens_a_play() {
         completeness, Log Matching Property, Election Safety, Leader Append-Only, State Machine Safety, split brain, \
         split-brain, even number, joint, joint consensus, C_old,new, con\u{fb01}guration change, log\ncompaction, \
         linearizable, idempotent, MTBF, broadcastTime, up-to-date, non-voting members, serial numbers, logical clock, \
-        stable storage, consistency check, election restriction, lease, 5.5, §5.4.2, Section 7, 9.3";
+        stable storage, consistency check, election restriction, leases, 5.5, §5.4.2, Section 7, 9.3";
     for term in terms.split(", ") {
         let mut window = searching(term);
         let shown = window.shown();
@@ -120,7 +120,7 @@ fn the_names_in_kleppmanns_notes_are_explained() {
 
 #[test]
 fn the_search_says_what_granary_does_not_have() {
-    for term in ["Paxos", "byzantine", "leases", "log cleaning", "ZooKeeper", "chunks", "§3"] {
+    for term in ["Paxos", "byzantine", "log cleaning", "ZooKeeper", "chunks", "§3"] {
         searching(term).sees("Granary does not have this");
     }
 }

@@ -120,7 +120,7 @@ fn the_shown_keys_solve_every_shipped_task() {
     // Only what has no key is typed.
     typed_verbs.retain(|verb| verb.starts_with(char::is_alphabetic));
     typed_verbs.dedup();
-    assert_eq!(typed_verbs, ["set", "members", "cut", "break"]);
+    assert_eq!(typed_verbs, ["set", "members", "read", "cut", "break"]);
 }
 
 /// Opens the page below each solution of the lessons and the challenges.

@@ -58,3 +58,10 @@ fn the_alarm_of_a_stale_read_names_the_clock() {
     window.line("clock s1 0.1; isolate s1; until leaders >= 2; submit x=2 as two; until two = ok");
     window.line("read s1 x").sees("clock ran slow").misses("all rules on");
 }
+
+#[test]
+fn the_menu_reads_at_the_selected_follower_once_followers_may_answer() {
+    let mut window = after(3, "set followerreads on; elect s1; settle; submit x=1; settle");
+    window.keys("2 A").press_until("Down", |it| it.shown().contains("▌   read a key"));
+    window.sees("It asks the leader").keys("Enter").sees("read s2");
+}

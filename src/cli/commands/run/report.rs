@@ -383,6 +383,7 @@ fn violation_object(violation: &Violation, position: SourcePosition) -> Violatio
         wiped: violation.outside.wiped,
         rotted: violation.outside.rotted,
         start: violation.doubtful_start(),
+        lease: violation.lease_failure(),
     }
 }
 

@@ -42,7 +42,9 @@ pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option
 /// unless `nextIndex` has changed again by then.
 pub(super) fn jump_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
     let envelope = delivery.envelope;
-    if let Message::AppendEntries(append) = &envelope.message {
+    if let Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } =
+        &envelope.message
+    {
         let progress = delivery.step.after.node(envelope.from)?.progress(envelope.to)?;
         if progress.next_index != append.prev.index.next() {
             return None;

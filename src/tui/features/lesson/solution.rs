@@ -153,10 +153,12 @@ fn is_quiet(run: &Run) -> bool {
 /// its own heartbeat timer, so such a reply may be in flight at every tick.
 fn is_idle_traffic(envelope: &Envelope, view: ClusterView<'_>) -> bool {
     match &envelope.message {
-        Message::AppendEntriesReply(reply) => view.node(envelope.to).is_some_and(|leader| {
-            let match_index = leader.match_index(envelope.from);
-            reply.outcome == AppendOutcome::Accepted { match_index }
-        }),
+        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+            view.node(envelope.to).is_some_and(|leader| {
+                let match_index = leader.match_index(envelope.from);
+                reply.outcome == AppendOutcome::Accepted { match_index }
+            })
+        }
         message => message.kind() == MessageKind::Heartbeat,
     }
 }

@@ -184,7 +184,14 @@ impl MenuBuilder<'_> {
         ]);
         self.add_key(BindingId::Elect, "make it start an election", obstacle);
 
-        let about = "The leader answers once a majority confirms that it still leads.";
+        let settings = self.view.cluster.setup().node;
+        let about = if settings.follower_reads && node.role() != Some(Role::Leader) {
+            "It asks the leader how far the log is committed, and applies that far first."
+        } else if settings.lease {
+            "The leader answers at once if it holds a lease, and otherwise asks a majority."
+        } else {
+            "The leader answers once a majority confirms that it still leads."
+        };
         self.add(Some("read"), "read a key", about, self.read_prompt(node), None);
 
         let has_nothing_new = node.applied_index() <= node.log().base().index;
@@ -227,9 +234,9 @@ impl MenuBuilder<'_> {
         }
     }
 
-    /// Only a leader can serve a `read`, so the prompt names the server only if it leads.
+    /// The prompt names the server only if that can serve a `read`.
     fn read_prompt(&self, node: NodeView<'_>) -> MenuAction {
-        if node.role() == Some(Role::Leader) {
+        if node.role() == Some(Role::Leader) || self.view.cluster.setup().node.follower_reads {
             return MenuAction::OpenPrompt(format!("read {} ", node.id()), example_key(node));
         }
         MenuAction::OpenPrompt(
