@@ -5,8 +5,9 @@ use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::RuleName;
 use crate::raft::node::event::words::Actor;
+use crate::raft::node::settings::Backtrack;
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, RequestId};
+use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, RequestId, Setting};
 use crate::sim::cluster::{ClusterView, Preset};
 use crate::sim::explain::wording::names::message_name;
 use crate::sim::explain::wording::{Circumstances, Events};
@@ -58,6 +59,19 @@ impl Circumstances for Simulation {
             Fact::RuleSet { rule: switched, in_force } if switched == rule => !in_force,
             _ => was_on,
         })
+    }
+
+    fn backtrack_at(&self, id: EventId) -> Option<Backtrack> {
+        let value_set_by = |event: &ClusterEvent| match event.fact {
+            Fact::Set(Setting::Backtrack(backtrack)) => Some(backtrack),
+            _ => None,
+        };
+        let mut later_events = self.feed().newest_first().take_while(|later| later.id > id);
+        if !later_events.any(|later| value_set_by(later).is_some()) {
+            return Some(self.view().setup().node.backtrack);
+        }
+        let initial = (self.feed().dropped_count() == 0).then_some(self.setup().node.backtrack);
+        self.events_before(id).find_map(value_set_by).or(initial)
     }
 
     fn known_actor(&self, event: &ClusterEvent) -> Option<Actor> {

@@ -73,22 +73,27 @@ fn check_node(settings: &NodeSettings) -> Result<(), OutOfBounds> {
 /// The error for a heartbeat interval that is not shorter than every election timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 #[error(
-    "the heartbeat interval ({}) must be shorter than the minimum election timeout ({}), as with `set election {}..{}`{}",
+    "the heartbeat interval ({}) must be shorter than the minimum election timeout ({}){}",
     ticks(*.heartbeat),
     ticks(*.election_min),
-    .heartbeat.saturating_mul(3),
-    .heartbeat.saturating_mul(6),
-    shorter_heartbeat(*.election_min)
+    valid_timers(*.heartbeat, *.election_min)
 )]
 pub struct SlowHeartbeat {
     heartbeat: u64,
     election_min: u64,
 }
 
-fn shorter_heartbeat(election_min: u64) -> String {
-    match election_min {
-        0 | 1 => String::new(),
-        _ => format!(" or `set heartbeat {}`", (election_min / 3).max(1)),
+/// Names the statements that keep one of the two values, and change the other to fit.
+fn valid_timers(heartbeat: u64, election_min: u64) -> String {
+    let longer = (heartbeat <= NEVER / 6)
+        .then(|| format!("`set election {}..{}`", 3 * heartbeat, 6 * heartbeat));
+    let shorter =
+        (election_min > 1).then(|| format!("`set heartbeat {}`", (election_min / 3).max(1)));
+    let statements: Vec<_> = longer.into_iter().chain(shorter).collect();
+    if statements.is_empty() {
+        String::new()
+    } else {
+        format!(", as with {}", statements.join(" or "))
     }
 }
 

@@ -99,7 +99,9 @@ impl Cluster {
         let mut settings = self.setup.node;
         setting.put_into(&mut settings, &mut self.network.settings, &mut self.sync_ticks);
         if settings != self.setup.node {
-            check_timers(&settings)?;
+            if matches!(setting, Setting::Heartbeat(_) | Setting::Election(_)) {
+                check_timers(&settings)?;
+            }
             Arc::make_mut(&mut self.setup).node = settings;
             for member in self.members.values_mut() {
                 member.make_mut().set_settings(settings);

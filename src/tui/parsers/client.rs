@@ -94,7 +94,7 @@ fn split_server(text: &str) -> Option<(RequestTarget, &str)> {
     Some((server, rest.trim_start()))
 }
 
-fn is_pair(text: &str) -> bool {
+pub(super) fn is_pair(text: &str) -> bool {
     split_key(text).is_some_and(|(_, rest)| rest.starts_with('='))
 }
 

@@ -35,7 +35,7 @@ pub const WINDOW_VERBS: &[(&str, &str, &str)] = &[
     (
         "new",
         "[SETTINGS]",
-        "Begins a cluster of your own, such as `new cluster 3; set prevote on`; u at its start goes back.",
+        "Begins a cluster of your own, such as `new cluster 3; set batch 1`; u at its start goes back.",
     ),
     (
         "open",

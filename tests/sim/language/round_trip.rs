@@ -227,7 +227,7 @@ fn on_cluster(choices: &mut Choices<'_>) -> Action {
         6 => Action::Set(Setting::Loss(choices.within(0, 100))),
         7 => Action::Set(Setting::Duplicate(choices.within(0, 100))),
         8 => Action::Set(Setting::Sync(up_to(choices, 1_000_000))),
-        9 => Action::Set(Setting::Noop(choices.boolean())),
+        9 => Action::Set(feature(choices)),
         10 => Action::Set(Setting::Election(choices.maybe(range))),
         11 => Action::SetRule(RULES[choices.below(RULES.len())].name, choices.boolean()),
         _ => Action::Isolate(nodes(choices)),
@@ -604,5 +604,20 @@ fn alternative_spellings_are_printed_in_canonical_form() {
         let statements = parse_line(text, &Setup::default(), &NamesInUse::default());
         let statements = statements.expect("a line");
         assert_eq!(statement_text(&statements[0]), canonical, "{text}");
+    }
+}
+
+fn feature(choices: &mut Choices<'_>) -> Setting {
+    let is_on = choices.boolean();
+    let number = choices.within(1, 1_000_000);
+    match choices.within(0, 7) {
+        0 => Setting::Noop(is_on),
+        1 => Setting::PreVote(is_on),
+        2 => Setting::CheckQuorum(is_on),
+        3 => Setting::Lease(is_on),
+        4 => Setting::FollowerReads(is_on),
+        5 => Setting::Heartbeat(number),
+        6 => Setting::Snapshot(is_on.then_some(number)),
+        _ => Setting::Backtrack(if is_on { Backtrack::Term } else { Backtrack::One }),
     }
 }

@@ -452,7 +452,7 @@ fn the_steps_in_the_answers_work() {
     TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
 
     let mut window = TestWindow::of(5);
-    window.line("new set prevote on; set checkquorum on");
+    window.line("set prevote on; set checkquorum on");
     assert!(window.view().setup().node.prevote && window.view().setup().node.checkquorum);
 
     let mut window = TestWindow::of(5);

@@ -23,7 +23,7 @@ fn the_help_search_finds_statements_lessons_and_settings_and_enter_runs_them() {
     assert!(window.view().leader().is_some());
     window.keys("? loss Enter Enter");
     window.sees("10 %");
-    window.keys("? prevote Enter").sees(":new set prevote on").keys("Enter");
+    window.keys("? prevote Enter").sees(":set prevote on").keys("Enter");
     assert!(window.view().setup().node.prevote);
     window.keys("? asked space twice Enter").sees("19 Asked twice");
 }

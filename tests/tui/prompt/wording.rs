@@ -38,7 +38,7 @@ fn a_write_without_a_leader_says_how_to_get_one() {
 #[test]
 fn typing_a_header_setting_explains_how_to_apply_it() {
     let mut window = TestWindow::of(3);
-    window.line("set prevote on").sees("`new set prevote on`").keys("Esc");
+    window.line("set batch 1").sees("`new set batch 1`").keys("Esc");
     window.line("new cluster 12").sees("at most 9 servers").keys("Esc");
     window.line("new crash s1").sees("takes only settings").keys("Esc");
     assert_eq!(window.line("new cluster 7").view().node_count(), 7);
@@ -179,7 +179,8 @@ fn writes_are_accepted_in_the_syntax_of_other_stores() {
         assert_eq!(keys_of(&window), Some(2), "{line}:\n{}", window.shown());
     }
     let mut window = after(5, "elect s1; settle");
-    for (line, value) in [("x=5", "5"), ("set x 6", "6"), ("set x=7", "7"), ("put x 8", "8")] {
+    for (line, value) in [("x=5", "5"), ("submit set x 6", "6"), ("set x=7", "7"), ("put x 8", "8")]
+    {
         window.line(line).line("settle");
         let stored = window.view().node(NodeId(1)).and_then(|node| node.store().get(b"x"));
         assert_eq!(stored.map(|bound| &*bound.value), Some(value.as_bytes()), "{line}");

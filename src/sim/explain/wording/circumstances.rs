@@ -3,6 +3,7 @@
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::words::Actor;
+use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{Event, RuleName};
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{ClusterEvent, CrashKind, EventId, Fact, RequestId};
@@ -38,6 +39,11 @@ pub(crate) trait Circumstances {
     /// Whether a rule was on at an event.
     fn was_on(&self, rule: RuleName, _: EventId) -> bool {
         self.cluster().is_some_and(|cluster| cluster.rules().is_on(rule))
+    }
+
+    /// How far leaders went back after a rejection, at the time of an event.
+    fn backtrack_at(&self, _: EventId) -> Option<Backtrack> {
+        Some(self.cluster()?.setup().node.backtrack)
     }
 
     fn known_actor(&self, _: &ClusterEvent) -> Option<Actor> {

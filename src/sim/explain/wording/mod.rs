@@ -249,7 +249,7 @@ fn reason_in(
         }
         // In Figure 2, a rejection carries no hint about the follower's log.
         Fact::Node(Event::BackedOff { peer, from, to, .. })
-            if run.cluster()?.setup().node.backtrack == Backtrack::One && to >= from.prev() =>
+            if run.backtrack_at(event.id)? == Backtrack::One && to >= from.prev() =>
         {
             format!("{peer} rejected prevLogIndex {}", from.prev())
         }

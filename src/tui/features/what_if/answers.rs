@@ -70,7 +70,7 @@ pub(crate) fn continue_analysis(app: &mut App) {
         LogsPurpose::Moment(moment) => {
             let pane = AnswersPane::new(
                 answers,
-                app.simulation.setup(),
+                app.simulation.view().setup(),
                 app.preferences.hides_log_answers,
             );
             app.ui.what_if.answers = Some(Box::new(pane.about(moment)));
@@ -133,7 +133,8 @@ pub(crate) fn show(app: &mut App, answers: Answers) {
     app.ui.what_if.pending = None;
     app.simulation.own_logs = Some(answers.logs().clone());
     clear_preset_warning(app);
-    let pane = AnswersPane::new(answers, app.simulation.setup(), app.preferences.hides_log_answers);
+    let pane =
+        AnswersPane::new(answers, app.simulation.view().setup(), app.preferences.hides_log_answers);
     app.ui.what_if.answers = Some(Box::new(pane));
     update(app);
 }

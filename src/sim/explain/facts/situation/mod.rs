@@ -283,7 +283,11 @@ impl<'a> Majority<'a, '_> {
             self.with_role(Role::Leader).find(|node| node.hard_state().term < higher_term)?;
         // A leader ignores the term of a pre-vote request and, with check-quorum, of a vote request.
         let settings = leader.raft()?.settings();
-        let yields_to_any_message = !settings.prevote && !settings.checks_quorum();
+        // A request from before pre-vote was switched off may still be on its way.
+        let unsent = self.facts.view.nodes().flat_map(NodeView::outbox);
+        let has_prevote = settings.prevote
+            || self.envelopes().chain(unsent).any(|it| it.message.kind() == MessageKind::PreVote);
+        let yields_to_any_message = !has_prevote && !settings.checks_quorum();
         Some(Situation::Outdated { leader: leader.id(), higher_term, yields_to_any_message })
     }
 
