@@ -247,12 +247,13 @@ fn the_rulebook_lists_every_rule_and_switches_rules_off_and_on() {
         window.keys("Down");
     }
     window.sees("this is the end").sees("━ All others ━").misses("▾");
-    window.keys("g b").sees("1 rule off").sees("✗ A server has one vote in each term");
+    window.keys("Esc ! b").sees("1 rule off").sees("✗ A server has one vote in each term");
     assert!(!window.view().rules().is_on(RuleName::OneVotePerTerm));
     assert_eq!(overlay(&window), Some(Pane::Rules));
     window.keys("b");
     assert!(window.view().rules().is_on(RuleName::OneVotePerTerm));
-    window.sees(&format!("all {} are on", granary::node::RULES.len()));
+    window.misses("switched off").line("set prevote on; set lease on; set followerreads on");
+    window.sees(&format!("all {} are in force", RULES.len()));
 }
 
 #[test]
@@ -261,7 +262,7 @@ fn every_rule_opens_its_play_and_u_goes_back() {
     window.keys("t e e");
     let here = window.app.simulation.history().here();
     for place in 0..RULES.len() {
-        window.keys("! g");
+        window.keys("!");
         for _ in 0..place {
             window.keys("Down");
         }

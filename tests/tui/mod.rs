@@ -38,6 +38,7 @@ mod saving;
 mod server_processes;
 mod store;
 mod subject;
+mod switches;
 #[cfg(unix)]
 pub mod terminal;
 mod textbook;

@@ -12,6 +12,9 @@ const ANSWERS_HEIGHT_MIN: u16 = 5;
 /// Blank lines separate the logs if that leaves this height for the Answers pane.
 const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 
+/// The height at which the rule list shows the features and the basic rules without scrolling.
+const RULES_HEIGHT_MIN: u16 = 22;
+
 impl View<'_> {
     pub fn arrange(&self, (width, height): (u16, u16)) -> Layout {
         // A text's height depends on its width, so the layout is computed twice.
@@ -41,6 +44,11 @@ impl View<'_> {
             band: self.band(),
         };
         let mut layout = Layout::of((width, height), &needs);
+        let is_cramped = layout.reading_area.is_some_and(|area| area.height < RULES_HEIGHT_MIN);
+        if self.ui.top_pane() == Some(Pane::Rules) && is_cramped {
+            needs.reading = ReadingSpace::Screen;
+            layout = Layout::of((width, height), &needs);
+        }
         if self.ui.shown_answers().is_some() {
             self.place_logs_above_answers(&mut layout);
         }

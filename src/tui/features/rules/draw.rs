@@ -1,7 +1,9 @@
-//! Rule list: every rule with its section and description, whether it is on, and the play that shows why it exists.
+//! Rule list: the optional features, and every rule with its section and description. A tick means that it is in force.
 
+use super::switchable::{FEATURES, Feature};
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{RULES, RuleName};
+use crate::sim::cluster::ClusterView;
 use crate::tui::state::{Mode, Pane, Ui};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::words::guarded;
@@ -28,8 +30,9 @@ const BASIC_RULES: [RuleName; 7] = [
 ];
 
 #[derive(Clone, Copy)]
-enum ListLine {
+pub(super) enum ListLine {
     Heading(&'static str),
+    Feature(&'static Feature),
     Rule(&'static Rule),
 }
 
@@ -37,16 +40,19 @@ impl ListLine {
     fn searchable_text(self) -> String {
         match self {
             Self::Heading(_) => String::new(),
+            Self::Feature(feature) => format!("{} {}", feature.brief, feature.description()),
             Self::Rule(rule) => format!("{} {} {}", rule.word, rule.brief, rule.sentence),
         }
     }
 }
 
-/// Every rule, starting with [`BASIC_RULES`].
+/// The features, and then every rule, starting with [`BASIC_RULES`].
 fn lines() -> impl Iterator<Item = ListLine> {
     let basic_rules = BASIC_RULES.iter().map(|name| name.row());
     let other_rules = RULES.iter().filter(|rule| !BASIC_RULES.contains(&rule.name));
-    std::iter::once(ListLine::Heading("Begin with these"))
+    std::iter::once(ListLine::Heading("Features"))
+        .chain(FEATURES.iter().map(ListLine::Feature))
+        .chain([ListLine::Heading("Begin with these")])
         .chain(basic_rules.map(ListLine::Rule))
         .chain([ListLine::Heading("All others")])
         .chain(other_rules.map(ListLine::Rule))
@@ -58,54 +64,79 @@ pub(super) fn find_line(predicate: impl Fn(&Rule) -> bool) -> Option<usize> {
 }
 
 fn sheet(view: &View<'_>) -> Sheet {
-    let rules = view.cluster.rules();
     let rows = lines().map(|line| match line {
         ListLine::Heading(heading) => SheetRow::Group(heading.to_owned()),
-        ListLine::Rule(rule) => rule_row(view, rule, rules.is_on(rule.name)),
+        ListLine::Feature(feature) => feature_row(view, feature),
+        ListLine::Rule(rule) => rule_row(view, rule),
     });
-    let total = RULES.len();
-    let caption = match rules.off().count() {
-        0 => format!("all {total} are on"),
-        1 => format!("1 of {total} is off"),
-        off_count => format!("{off_count} of {total} are off"),
+    let description = match selected_line(view.ui) {
+        Some(ListLine::Feature(feature)) => feature.description(),
+        Some(ListLine::Rule(rule)) => description(rule),
+        Some(ListLine::Heading(_)) | None => String::new(),
     };
-    let description = selected_rule(view.ui).map_or(String::new(), |rule| description(rule.row()));
     Sheet {
-        caption,
+        caption: caption(view.cluster),
         rows: rows.collect(),
         description: Some(description),
         ..Sheet::titled("Rules")
     }
 }
 
-/// The rule under the cursor, if the rule list is open.
-pub(super) fn selected_rule(ui: &Ui) -> Option<RuleName> {
-    if ui.top_pane() != Some(Pane::Rules) {
-        return None;
-    }
-    match lines().nth(ui.pane_scroll(Pane::Rules).cursor)? {
-        ListLine::Heading(_) => None,
-        ListLine::Rule(rule) => Some(rule.name),
+fn caption(cluster: ClusterView<'_>) -> String {
+    let total = RULES.len();
+    let in_force_count = RULES.iter().filter(|rule| is_in_force(cluster, rule.name)).count();
+    match cluster.rules().off().count() {
+        _ if in_force_count == total => format!("all {total} are in force"),
+        0 => format!("{in_force_count} of {total} in force"),
+        off_count => format!("{in_force_count} of {total} in force, {off_count} switched off"),
     }
 }
 
-/// Whether the rule under the cursor is off.
+fn is_in_force(cluster: ClusterView<'_>, rule: RuleName) -> bool {
+    cluster.rules().is_on(rule) && Feature::missing_for(rule, &cluster.setup().node).is_none()
+}
+
+/// The line under the cursor, if the rule list is open.
+pub(super) fn selected_line(ui: &Ui) -> Option<ListLine> {
+    if ui.top_pane() != Some(Pane::Rules) {
+        return None;
+    }
+    lines().nth(ui.pane_scroll(Pane::Rules).cursor)
+}
+
+/// Whether the rule or the setting under the cursor is off.
 pub(crate) fn is_off(view: &View<'_>) -> bool {
-    selected_rule(view.ui).is_some_and(|rule| !view.cluster.rules().is_on(rule))
+    match selected_line(view.ui) {
+        Some(ListLine::Feature(feature)) => !feature.is_set(&view.cluster.setup().node),
+        Some(ListLine::Rule(rule)) => !is_in_force(view.cluster, rule.name),
+        Some(ListLine::Heading(_)) | None => false,
+    }
 }
 
 pub(super) fn play_name(rule: RuleName) -> String {
     format!("rules/{rule}")
 }
 
-fn rule_row(view: &View<'_>, rule: &Rule, is_on: bool) -> SheetRow {
+fn feature_row(view: &View<'_>, feature: &Feature) -> SheetRow {
     let signs = view.theme.signs;
+    let settings = &view.cluster.setup().node;
     SheetRow::Item {
-        sign: if is_on { signs.yes } else { signs.no }.to_string(),
-        name: rule.brief.to_owned(),
-        remark: if is_on { String::new() } else { "off".to_owned() },
-        is_wrong: !is_on,
+        sign: if feature.is_in_force(settings) { signs.yes } else { signs.free }.to_string(),
+        name: feature.brief.to_owned(),
+        remark: feature.value(settings),
+        is_wrong: false,
     }
+}
+
+fn rule_row(view: &View<'_>, rule: &Rule) -> SheetRow {
+    let signs = view.theme.signs;
+    let is_on = view.cluster.rules().is_on(rule.name);
+    let (sign, remark) = match Feature::missing_for(rule.name, &view.cluster.setup().node) {
+        _ if !is_on => (signs.no, "off".to_owned()),
+        Some(feature) => (signs.free, format!("needs {}", feature.name)),
+        None => (signs.yes, String::new()),
+    };
+    SheetRow::Item { sign: sign.to_string(), name: rule.brief.to_owned(), remark, is_wrong: !is_on }
 }
 
 fn description(rule: &Rule) -> String {

@@ -6,7 +6,7 @@ use crate::tui::view_model::keymap::row::prelude::*;
 pub(crate) const OPEN: KeyBinding =
     row(KeyGroup::Window, &[char_key('!', super::open)], Always("rules"))
         .id(BindingId::Rules)
-        .help("list the rules of Raft, to read them or to switch one off")
+        .help("list the rules and features of Raft, to read them or to switch one off")
         .verb("rules");
 
 pub(crate) const OPEN_EXAMPLE: KeyBinding =
@@ -20,7 +20,7 @@ pub(crate) const TOGGLE: KeyBinding = row(
     &[char_key('b', fallible!(super::toggle_selected))],
     Unless("switch off", draw::is_off, "switch on"),
 )
-.help("on a rule: switch it off, or on again")
+.help("on a rule or a feature: switch it off, or on again")
 .verb("break RULE, mend RULE")
 .within(&[Mode::Of(Pane::Rules)])
 .footer(3);
