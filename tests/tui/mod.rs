@@ -30,6 +30,7 @@ mod plays;
 mod presenter;
 mod prompt;
 mod readme;
+mod reads;
 mod reopening;
 mod role_play;
 mod rpc;

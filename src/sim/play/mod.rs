@@ -48,6 +48,7 @@ pub mod script;
 #[doc(hidden)]
 pub mod settings;
 #[doc(hidden)]
+pub(crate) mod stale_reads;
 pub mod statement;
 #[doc(hidden)]
 pub mod token;

@@ -1,10 +1,12 @@
 //! Request log: the latest client requests, each with its answer once it has one.
 //!
-//! It is built from events alone, without reading logs or stores.
+//! It is built from events. Only [`super::stale_reads`] also looks at the servers.
 
-use crate::raft::ids::{NodeId, Tick};
+use super::stale_reads::{NewestWrite, acknowledgement};
+use crate::raft::ids::{Index, NodeId, Tick};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
+use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Outcome, RequestId};
 use std::collections::VecDeque;
@@ -27,6 +29,15 @@ pub struct RequestRecord {
     pub entry: Option<LogPosition>,
     /// The answer and its tick.
     pub outcome: Option<(Outcome, Tick)>,
+    /// For a read, the write that it has to reflect. An answer that does so clears it.
+    unreflected_write: Option<Arc<NewestWrite>>,
+}
+
+impl RequestRecord {
+    /// The write that had replaced the answer before the read began, if the answer is stale.
+    pub(crate) fn replacing_write(&self) -> Option<&NewestWrite> {
+        self.outcome.as_ref().and(self.unreflected_write.as_deref())
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -37,6 +48,8 @@ pub struct RequestLog {
     last_answered: Option<RequestId>,
     /// Whether a request has been sent since the last answer.
     has_newer_request: bool,
+    /// The highest acknowledged index among the dropped records.
+    forgotten_through: Index,
 }
 
 impl Default for RequestLog {
@@ -46,6 +59,7 @@ impl Default for RequestLog {
             capacity: REQUESTS_MAX,
             last_answered: None,
             has_newer_request: false,
+            forgotten_through: Index::ZERO,
         }
     }
 }
@@ -57,6 +71,11 @@ impl RequestLog {
     }
 
     pub fn observe(&mut self, events: &[ClusterEvent]) {
+        self.observe_in(events, None);
+    }
+
+    /// With the cluster after the events' step, it also finds out which answers are stale.
+    pub(super) fn observe_in(&mut self, events: &[ClusterEvent], view: Option<ClusterView<'_>>) {
         for event in events {
             match &event.fact {
                 Fact::Asked { request, what } => self.push(RequestRecord {
@@ -66,6 +85,11 @@ impl RequestLog {
                     asked: event.tick,
                     entry: None,
                     outcome: None,
+                    unreflected_write: view
+                        .and_then(|view| {
+                            NewestWrite::before(what, self.iter(), self.forgotten_through, view)
+                        })
+                        .map(Arc::new),
                 }),
                 Fact::Node(Event::Appended { first, term, .. }) => {
                     if let Cause::Request(request) = event.cause
@@ -79,6 +103,14 @@ impl RequestLog {
                     self.has_newer_request = false;
                     if let Some(record) = self.find_mut(*request) {
                         record.outcome = Some((outcome.clone(), event.tick));
+                        record.unreflected_write.take_if(|write| {
+                            let server =
+                                event.node.and_then(|id| view?.node(id)).filter(|it| it.is_up());
+                            !write.has_replaced(
+                                outcome,
+                                server.map_or(write.index, |it| it.applied_index()),
+                            )
+                        });
                     }
                 }
                 _ => {}
@@ -102,8 +134,11 @@ impl RequestLog {
         self.has_newer_request = true;
         let records = Arc::make_mut(&mut self.records);
         records.push_back(record);
-        if records.len() > self.capacity {
-            records.pop_front();
+        if records.len() > self.capacity
+            && let Some(dropped) = records.pop_front()
+            && let Some((index, _)) = acknowledgement(&dropped)
+        {
+            self.forgotten_through = self.forgotten_through.max(index);
         }
     }
 

@@ -137,7 +137,7 @@ impl Run {
         let status = plan.advance(&mut self.cluster, buffer);
         let events = &buffer.events[old_event_count..];
         self.observations.observe(events);
-        self.requests.observe(events);
+        self.requests.observe_in(events, Some(self.cluster.view()));
         self.checker.observe(events, self.cluster.view());
         if status.is_ok()
             && let Some(name) = name.take()

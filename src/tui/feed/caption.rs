@@ -55,6 +55,9 @@ pub(crate) fn caption(context: RowContext<'_>, milestone: &Milestone<'_>) -> Vec
         if passage.row.is_some() && !summarised.contains(&index) {
             let remark = remark_on_other_message(simulation, &passage.events[0].event, milestone);
             caption.extend(remark.map(CaptionLine::Comment));
+            let stale =
+                passage.events.iter().filter_map(|it| remark_on_stale_answer(context, &it.event));
+            caption.extend(stale.map(CaptionLine::Comment));
         }
     }
     caption
@@ -94,6 +97,12 @@ fn follows_hidden_append(simulation: &Simulation, event: &ClusterEvent) -> bool 
         && earlier.take_while(|it| it.tick == event.tick).any(is_append)
 }
 
+fn remark_on_stale_answer(context: RowContext<'_>, event: &ClusterEvent) -> Option<String> {
+    let Fact::Answered { request, .. } = event.fact else { return None };
+    let write = context.simulation.explainer().writes().replacing_write(request)?;
+    context.judges_answers.then(|| format!("That answer is stale: {write}."))
+}
+
 /// Tells a dropped message from a similar one, because it would otherwise seem to arrive after all.
 fn remark_on_other_message(
     simulation: &Simulation,
@@ -131,14 +140,11 @@ pub(crate) fn conclusion_words(
     key_event: &KeyEvent,
     events: &[&KeyEvent],
 ) -> Option<ConclusionWords> {
-    let conflicts = events.iter().filter_map(|it| it.conflict());
-    let alike = conflicts.filter(|it| key_event.conflict().is_some_and(|own| own.is_like(it)));
-    Some(
-        key_event
-            .conclusion
-            .as_ref()?
-            .words(alike.map(|it| it.follower).collect(), simulation.view()),
-    )
+    let own = key_event.conclusion.as_deref()?;
+    let alike =
+        events.iter().filter_map(|it| it.conclusion.as_deref()).filter(|it| own.is_like(it));
+    let followers = alike.filter_map(|it| Some(it.sender_and_follower()?.1));
+    Some(own.words(followers.collect(), simulation.view()))
 }
 
 /// The refusals that one sentence replaces, at the place of the last, and their servers. A refusal is never moved behind

@@ -24,8 +24,8 @@ pub(crate) struct Passage<'a> {
 impl Passage<'_> {
     /// The servers that act or lose a message. `None` if the passage concerns the whole cluster.
     fn servers(&self) -> Option<NodeSet> {
-        let server = |it: &&KeyEvent| match it.conclusion {
-            Some(_) => it.conflict().map(|conflict| conflict.leader),
+        let server = |it: &&KeyEvent| match &it.conclusion {
+            Some(conclusion) => conclusion.sender_and_follower().map(|(sender, _)| sender),
             None => concerned_server(&it.event),
         };
         self.events.iter().map(server).collect::<Option<Vec<NodeId>>>().map(NodeSet::from_iter)
@@ -45,8 +45,9 @@ impl Passage<'_> {
     /// Whether both would be the same sentence, but about different servers.
     fn is_like(&self, other: &Self, feed: &FeedEvents<'_>) -> bool {
         let (Some(row), Some(other_row)) = (&self.row, &other.row) else {
-            let conflicts = self.events[0].conflict().zip(other.events[0].conflict());
-            return conflicts.is_some_and(|(a, b)| a.is_like(b));
+            let conclusions =
+                self.events[0].conclusion.as_ref().zip(other.events[0].conclusion.as_ref());
+            return conclusions.is_some_and(|(a, b)| a.is_like(b));
         };
         let is_same = (self.is_same_loss(other) && row.count == other_row.count)
             || (other_row.can_merge(feed) && row.is_same_step(other_row, feed));

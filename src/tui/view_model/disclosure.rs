@@ -151,4 +151,9 @@ impl View<'_> {
     fn viewpoint(&self) -> Option<NodeId> {
         self.playing_as.map(|role_play| role_play.server)
     }
+
+    /// Whether an answer may be called stale. No single server knows that, and it could answer a question.
+    pub(crate) fn judges_answers(&self) -> bool {
+        self.shows().explanations && self.shows().viewpoint.is_none()
+    }
 }

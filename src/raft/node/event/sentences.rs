@@ -326,6 +326,9 @@ impl Event {
                 format!("ignore{s} {from}'s reply about a read index"),
                 format!("{request} no longer waits for it"),
             ),
+            Self::ReadWaits { why: why @ super::ReadHold::Round { .. } } => {
+                sentence(format!("start{s} a round of heartbeats for the read"), why.clause())
+            }
             Self::ReadWaits { why } => sentence("cannot answer the read yet", why.clause()),
             Self::Configured { why, voters, .. } if voters.is_empty() => {
                 sentence(format!("no longer know{s} any members"), why.clause(wording))

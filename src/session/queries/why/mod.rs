@@ -5,6 +5,7 @@
 
 pub mod causes;
 pub mod lost_writes;
+mod stale_answers;
 
 use super::outlook::Outlook;
 use crate::raft::ids::Index;
@@ -148,7 +149,10 @@ impl<'a> Explainer<'a> {
             }
             _ => None,
         };
-        let answer = why::answer(self.circumstances, question, facts, self.history.feed());
+        let mut answer = why::answer(self.circumstances, question, facts, self.history.feed());
+        if let WhyQuestion::NotAnswered(request) = question {
+            answer = writes.with_staleness(request, answer);
+        }
         match ending {
             Some(ending) => answer.ending(&ending),
             None => answer,

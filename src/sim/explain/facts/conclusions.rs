@@ -1,11 +1,12 @@
-//! Recognizes three states that are worth stopping for, although no single event announces them: the cluster is at rest,
-//! a conflict is about to be repaired, or a split vote is complete.
+//! Recognizes states that are worth stopping for, although no single event announces them: the cluster is at rest,
+//! a conflict is about to be repaired, a split vote is complete, or a follower confirms a leader for a read.
 //! [`crate::sim::explain::wording::conclusions`] puts them into words.
 
 use super::Facts;
 use super::conflict::first_conflict_between;
 use super::election::{grants_vote, is_about_to_ask, voters_to_ask_again};
 use super::links::LinkFault;
+use super::reads::Confirmation;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::event::words::Wording;
@@ -23,15 +24,38 @@ pub(crate) enum Conclusion {
     Rest(Rest),
     Conflict(Conflict),
     SplitVote(SplitVote),
+    Confirmation(Confirmation),
 }
 
 impl Conclusion {
+    /// The sender of the message that it is about, and the follower that sends or gets that message.
+    pub(crate) fn sender_and_follower(&self) -> Option<(NodeId, NodeId)> {
+        match self {
+            Self::Conflict(conflict) => Some((conflict.leader, conflict.follower)),
+            Self::Confirmation(reply) => Some((reply.follower, reply.follower)),
+            Self::Rest(_) | Self::SplitVote(_) => None,
+        }
+    }
+
+    /// Whether both differ only in their followers, so that they can share a sentence.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Conflict(a), Self::Conflict(b)) => {
+                (a.leader, a.entries, &a.deleted) == (b.leader, b.entries, &b.deleted)
+            }
+            (Self::Confirmation(a), Self::Confirmation(b)) => {
+                (a.leader, a.term) == (b.leader, b.term)
+            }
+            _ => false,
+        }
+    }
+
     /// Whether it still describes the cluster. A round can go on after a conclusion, and its caption can stay for longer.
     pub(in crate::sim::explain) fn holds_in(&self, view: ClusterView<'_>) -> bool {
         match self {
             Self::Rest(rest) => Rest::of(view) == Some(*rest),
-            // It only says what a message would do.
-            Self::Conflict(_) => true,
+            // These only describe a message.
+            Self::Conflict(_) | Self::Confirmation(_) => true,
             Self::SplitVote(split_vote) => {
                 let now = SplitVote::of(view, Term::ZERO, |_, term| term == split_vote.term);
                 now.as_ref() == Some(split_vote) && !envelopes(view).any(may_bring_vote)
@@ -195,11 +219,6 @@ impl Conflict {
         let mut deletions = buffer.events.iter().filter_map(|it| Deletion::by_event(&copy, it));
         let deleted = deletions.find(|it| !it.is_loss())?.named_with_term(Wording::ONE);
         Some(Self { leader: leader.id(), term, follower: to, message: number, entries, deleted })
-    }
-
-    /// Whether both differ only in their followers, so that they can share a sentence.
-    pub(crate) fn is_like(&self, other: &Self) -> bool {
-        (self.leader, self.entries, &self.deleted) == (other.leader, other.entries, &other.deleted)
     }
 }
 

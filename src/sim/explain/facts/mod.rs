@@ -19,6 +19,7 @@ pub(crate) mod latency;
 pub(crate) mod links;
 pub(crate) mod log_tree;
 pub mod reach;
+pub(crate) mod reads;
 pub mod server_status;
 pub(crate) mod situation;
 pub mod stores;

@@ -14,6 +14,7 @@ use crate::raft::node::{Event, Role};
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId};
 use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::explain::facts::reads::{IndexStage, reads_held_by};
 use crate::sim::explain::wording::explain_in;
 
 const HELD_MESSAGES_MAX: usize = 4;
@@ -86,9 +87,10 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
     let term = node.hard_state().term;
     let first_uncommitted = node.commit_index().next();
     let is_transferring = explain_transfer(cx, node, answer);
+    let oldest_read = reads_held_by(cx.facts.view, node).min_by_key(|(read, _)| *read);
     let Some(entry) = node.log().entry(first_uncommitted) else {
-        if let Some(read) = node.reads().next() {
-            explain_read(cx, node, read, answer);
+        if let Some((read, hold)) = oldest_read {
+            explain_hold(cx, node, read, hold, answer);
         } else if node.members().joint.is_some() && node.log().last().term < term {
             let text = format!(
                 "{}: it appends C_new once it has committed an entry from its own term {term}, so it is waiting for a write",
@@ -130,6 +132,10 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
             ));
         }
     }
+    // A read that waits for the first commit needs nothing else.
+    if let Some((read, hold @ ReadHold::Round { .. })) = oldest_read {
+        explain_hold(cx, node, read, hold, answer);
+    }
     answer.missing.extend(commits::answer_for_leader(cx, node).missing);
     answer.next.extend(commits::answer(cx, first_uncommitted, Some(id)).next);
 }
@@ -153,6 +159,9 @@ fn explain_transfer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
 
 fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
+    if let Some(read) = node.reads().next() {
+        explain_read(cx, node, read, answer);
+    }
     let timer = describe_timer(cx, node, "");
     answer.add_reason(match node.leader() {
         Some(leader) => format!(
@@ -256,12 +265,37 @@ fn explain_read(
         return;
     }
     match node.read_hold(request) {
-        Some(ReadHold::Index { leader }) => {
+        Some(hold) => explain_hold(cx, node, request, hold, answer),
+        None => answer.add_reason(format!("{request} is waiting at {id}")),
+    }
+}
+
+/// `node` is the server that was asked, or the leader to which it has passed the read.
+fn explain_hold(
+    cx: &AnswerContext<'_>,
+    node: NodeView<'_>,
+    request: RequestId,
+    hold: ReadHold,
+    answer: &mut Answer,
+) {
+    let id = node.id();
+    match hold {
+        ReadHold::Index { leader } => {
             let text = format!("{request} is waiting at {id} for a read index from {leader}");
             answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
+            match cx.facts.index_stage(leader, request) {
+IndexStage::Asking => answer.add_reason(format!("its request has yet to reach {leader}")),
+IndexStage::Replying => answer.add_reason(format!("{leader}'s reply has yet to reach {id}")),
+IndexStage::Lost => answer.add_reason(format!("no reply will come: a message was lost or {leader} has forgotten the request, and {id} does not ask again")),
+IndexStage::AtLeader(_) => {
+if let Some(leader) = cx.facts.view.node(leader) && let Some(hold) = leader.raft().and_then(|it| it.read_index_hold(request)) {
+explain_hold(cx, leader, request, hold, answer);
+}
+}
+}
             answer.add_missing(format!("a read index from {leader}"));
         }
-        Some(ReadHold::Apply { leader, index, applied }) => {
+        ReadHold::Apply { leader, index, applied } => {
             let text = format!(
                 "{request} is waiting at {id} until it has applied {leader}'s read index #{index}: it has applied {}",
                 up_to(applied)
@@ -269,7 +303,7 @@ fn explain_read(
             answer.add_rule_reason(RuleName::FollowerAppliesFirst, text);
             answer.add_missing(format!("#{index} applied at {id}"));
         }
-        Some(ReadHold::OwnTerm { term, .. }) => {
+        ReadHold::OwnTerm { term, .. } => {
             let text = format!(
                 "{request} is waiting at {id} until an entry from term {term} is committed: before that, {id} may not know of every committed entry"
             );
@@ -280,7 +314,7 @@ fn explain_read(
             }
             answer.include(commits::answer_for_leader(cx, node));
         }
-        Some(ReadHold::Round { round, .. }) => {
+        ReadHold::Round { round, .. } => {
             let Some(replies) = cx.facts.replies(node, round) else { return };
             let confirmations = cx.facts.describe_tally(replies, "confirmations");
             let needed = replies.needs();
@@ -289,10 +323,10 @@ fn explain_read(
                 "{request} is waiting at {id} {until}: it has {confirmations}, and needs {needed}"
             );
             answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
+            if node.raft().is_some_and(|raft| raft.settings().lease && raft.lease().is_none()) {
+                answer.add_reason(format!("leases are on, but {id} holds none"));
+            }
             answer.add_missing(replies.more("reply", "replies"));
-        }
-        None => {
-            answer.add_reason(format!("{request} is waiting at {id}"));
         }
     }
 }

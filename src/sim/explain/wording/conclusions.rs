@@ -6,6 +6,7 @@ use crate::raft::node::event::words::{entries, joined};
 use crate::raft::text::number_word;
 use crate::sim::cluster::ClusterView;
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest, SplitVote};
+use crate::sim::explain::facts::reads::Confirmation;
 use std::cmp::Reverse;
 
 /// The wording of a conclusion.
@@ -18,7 +19,7 @@ pub(crate) struct ConclusionWords {
 }
 
 impl Conclusion {
-    /// `followers` are the receivers of a conflict's message, and of all messages that are like it. What no longer holds
+    /// `followers` are those of this conclusion, and of all conclusions that are like it. What no longer holds
     /// `now` is told in the past tense.
     pub(crate) fn words(&self, followers: NodeSet, now: ClusterView<'_>) -> ConclusionWords {
         let holds = self.holds_in(now);
@@ -26,6 +27,7 @@ impl Conclusion {
             Self::Rest(rest) => describe_rest(*rest, holds),
             Self::Conflict(conflict) => describe_conflict(conflict, followers),
             Self::SplitVote(split_vote) => describe_split_vote(split_vote, holds),
+            Self::Confirmation(reply) => describe_confirmation(*reply, followers),
         };
         words.explanation.take_if(|_| !holds);
         words
@@ -96,6 +98,19 @@ fn describe_conflict(conflict: &Conflict, followers: NodeSet) -> ConclusionWords
         sentence: format!("{leader} sends {message} to {followers}"),
         explanation: Some(format!("To accept it, {followers} would have to delete {deleted}.")),
         needs_explanation: true,
+    }
+}
+
+fn describe_confirmation(reply: Confirmation, followers: NodeSet) -> ConclusionWords {
+    let Confirmation { leader, term, .. } = reply;
+    let (verb, subject) =
+        if followers.len() == 1 { ("sends", "It was") } else { ("send", "They were") };
+    ConclusionWords {
+        sentence: format!("{} {verb} {leader} a confirmation for the read", joined(followers)),
+        explanation: Some(format!(
+            "{subject} still in term {term} when {leader}'s heartbeat arrived."
+        )),
+        needs_explanation: false,
     }
 }
 

@@ -87,7 +87,7 @@ fn distinct(run: &dyn Circumstances, logs: &[&RaftLog], bytes: &[u8], chars_max:
 }
 
 /// Like [`short`], but keeps what tells the text from those in the latest requests.
-pub(super) fn distinct_in_sentence(run: &dyn Circumstances, bytes: &[u8]) -> String {
+pub(crate) fn distinct_in_sentence(run: &dyn Circumstances, bytes: &[u8]) -> String {
     if escaped_prefix(bytes, TEXT_CHARS_MAX).1.is_none() {
         return short(bytes);
     }

@@ -4,6 +4,7 @@
 
 use super::latency::{describe_round_trip, describe_slow_candidate, describe_write_time};
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
+use super::reads::add_reads;
 use super::removed::describe_suffix;
 use super::{Circumstances, FORGOTTEN};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
@@ -38,6 +39,7 @@ pub(crate) fn sentences(
     naming: Naming,
 ) -> Vec<String> {
     let mut sentences = describe_situation(context, situation, naming);
+    add_reads(context.facts, situation, &mut sentences);
     let wiped = context.facts.servers_where(|node| context.facts.has_forgotten_all(node));
     if !wiped.is_empty() {
         let (has, its) = if wiped.len() == 1 { ("has", "its") } else { ("have", "their") };

@@ -136,7 +136,8 @@ fn all_sentences<'a>(
 ) -> Vec<String> {
     let mut deletion = view.deletion_sentences_by(naming);
     let current = sentences(view, situation, naming);
-    let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_));
+    let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
+        && view.facts.read_wait().is_none();
     if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
         return deletion;
     }

@@ -162,7 +162,7 @@ fn has_next_milestone(view: &View<'_>, situation: Situation<'_>) -> bool {
         Situation::Write { entry: None, .. } => true,
         _ => Rest::of(view.cluster).is_some(),
     };
-    (!is_at_rest || view.simulation.chaos().is_some())
+    (!is_at_rest || view.simulation.chaos().is_some() || view.facts.read_wait().is_some())
         && view.simulation.outlook().has_next_milestone()
 }
 

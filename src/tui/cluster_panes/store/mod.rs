@@ -35,11 +35,13 @@ pub const PANE: PaneRow = PaneRow {
     go: |ui, motion, _, extent| !motion.is_sideways() && ui.scroll(motion, extent),
     stays_at_questions: true,
     details: details::binding,
-    // Explain the request that has waited longest.
+    // Explain a stale answer to the newest request, or else the request that has waited longest.
     why: |view| {
-        let waiting = view.cluster.nodes().flat_map(NodeView::waiting);
-        let oldest = waiting.map(|(request, _)| request).min();
-        Subject::Question(oldest.map_or(WhyQuestion::Nothing, WhyQuestion::NotAnswered))
+        let newest = view.simulation.requests().iter().next_back();
+        let stale = newest.filter(|it| it.replacing_write().is_some()).map(|it| it.id);
+        let writes = view.cluster.nodes().flat_map(NodeView::waiting).map(|(request, _)| request);
+        let oldest = writes.chain(view.cluster.nodes().flat_map(NodeView::reads)).min();
+        Subject::Question(stale.or(oldest).map_or(WhyQuestion::Nothing, WhyQuestion::NotAnswered))
     },
     ..PANE_DEFAULTS
 };

@@ -5,13 +5,14 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
 use crate::session::Simulation;
 use crate::session::why::lost_writes::Deletion;
-use crate::sim::cluster::NodeView;
+use crate::sim::cluster::{Fact, NodeView};
 use crate::sim::explain::why::{Answer, WhyQuestion};
 use crate::tui::cluster_panes::why::about_violation;
 use crate::tui::parsers::why::Why;
 use crate::tui::state::{App, Overlay, Pane};
 
-/// Why a server does not lead, what it waits for, why a rule made it refuse, and why it deleted entries.
+/// Why a server does not lead, what it waits for, why a rule made it refuse, why it deleted entries, and why its answer
+/// was stale.
 fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     let mut answers = vec![simulation.why(WhyQuestion::Waits(node))];
     match simulation.view().node(node).and_then(NodeView::role) {
@@ -29,6 +30,18 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
         Some(Deletion { answer, is_recent: true }) => answers.insert(0, answer),
         Some(Deletion { answer, is_recent: false }) => answers.push(answer),
         None => {}
+    }
+    if let Some((read, _)) =
+        simulation.requests().last_answer().filter(|(it, _)| it.replacing_write().is_some())
+    {
+        let answer = || simulation.why(WhyQuestion::NotAnswered(read.id));
+        let newest = simulation.milestones().key_events().next().map(|it| &it.event.fact);
+        // Right after a stale answer, the question is about that, whichever server is selected.
+        if matches!(newest, Some(Fact::Answered { request, .. }) if *request == read.id) {
+            answers.insert(0, answer());
+        } else if read.node == Some(node) {
+            answers.push(answer());
+        }
     }
     answers
 }

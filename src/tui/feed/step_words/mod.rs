@@ -32,6 +32,8 @@ pub struct RowContext<'a> {
     /// With a filter, a row counts identical rejections, and not a whole series.
     pub(crate) is_filtered: bool,
     pub(crate) alarm_sign: char,
+    /// Whether an answer may be called stale. No single server knows that.
+    pub(crate) judges_answers: bool,
     /// `None` if a leader's next move must not be given away.
     pub(crate) repairs: Option<&'a dyn RepairForecast>,
 }

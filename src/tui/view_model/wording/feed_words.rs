@@ -20,6 +20,7 @@ impl View<'_> {
             simulation: self.simulation,
             is_filtered: *self.ui.causes.filter() != FeedFilter::Off,
             alarm_sign: self.theme.signs.no,
+            judges_answers: self.judges_answers(),
             repairs: self.shows().explanations.then_some(self),
         }
     }

@@ -185,7 +185,7 @@ pub(crate) fn entry_sentence(view: &View<'_>, entry: Entry<'_>, fate: &str) -> S
     format!("#{} {}, term {}: {fate}", entry.index, payload(view, entry.payload), entry.term)
 }
 
-/// A request's status. Red if it is stuck or was refused, or if its outcome will never be known.
+/// A request's status. Red if it is stuck or was refused, if its answer is stale, or if its outcome will never be known.
 pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     request_status_with(view, record, cells(TEXT_CHARS_MAX))
 }
@@ -202,8 +202,15 @@ pub(crate) fn request_status_with(
     if *outcome == Outcome::Ok && ticks_taken > 0 {
         text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
     }
-    let has_failed =
-        matches!(outcome, Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_));
+    let is_stale = view.judges_answers() && record.replacing_write().is_some();
+    if is_stale {
+        text = format!("stale{} {text}", if text.starts_with("value") { "" } else { "," });
+    }
+    let has_failed = is_stale
+        || matches!(
+            outcome,
+            Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_)
+        );
     Span::styled(text, if has_failed { view.theme.lost() } else { view.theme.loud() })
 }
 

@@ -2,6 +2,8 @@
 //! they say of the future is tried on a copy of the run. A sentence that describes something as in progress is false once
 //! that is over. A sentence that has no judge fails the test.
 
+mod reads;
+
 use super::super::ids::Ids;
 use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
@@ -42,6 +44,11 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 /// The further kinds that it counts in an election that has stalled.
 pub fn stall_kinds() -> impl Iterator<Item = &'static str> {
     STALL_SENTENCES.iter().map(|(pattern, _)| *pattern)
+}
+
+/// The further kinds that it counts while a read waits.
+pub fn read_kinds() -> impl Iterator<Item = &'static str> {
+    reads::SENTENCES.iter().map(|(pattern, _)| *pattern)
 }
 
 /// The further kinds that it counts after one-way faults.
@@ -986,7 +993,9 @@ pub fn check(
             .chain(STALL_SENTENCES)
             .chain(IRREGULAR_SENTENCES)
             .chain(LATENCY_SENTENCES)
-            .chain(ONE_WAY_SENTENCES);
+            .chain(ONE_WAY_SENTENCES)
+            .chain(reads::SENTENCES)
+            .chain(reads::RARE_SENTENCES);
         let known = judges.find(|(known, _)| *known == pattern);
         let (_, is_true) = known.ok_or(format!("`{sentence}` has no judge"))?;
         numbers_so_far.extend(numbers(sentence));

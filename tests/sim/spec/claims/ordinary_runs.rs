@@ -123,6 +123,42 @@ const IRREGULAR: [&[&str]; 3] = [
     &["remove A", "add s4", "break one-vote-per-term", "wipe A; restart A"],
 ];
 
+/// Switches of features, some of them in the middle of an election or a read.
+const SWITCHES: &[&str] = &[
+    "set prevote on; elect A; set prevote off",
+    "set prevote on; isolate leader; elect A; tick 24; elect B; heal; elect THIRD; set prevote off",
+    "elect A; set prevote on",
+    "set checkquorum on",
+    "isolate leader; tick 5; set checkquorum on",
+    "set checkquorum off",
+    "set heartbeat 1",
+    "set heartbeat 6",
+    "set backtrack one",
+    "set backtrack term",
+    "set snapshot 2",
+    "set snapshot off",
+    "set lease on",
+    "set lease on; tick 6; isolate leader",
+    "set lease off",
+    "set followerreads on",
+    "set followerreads off",
+];
+
+/// Reads that have to wait, or that may be stale.
+const READS: &[&str] = &[
+    "read x; step; step; step; step; step; step; step; step; step; step",
+    "read A x",
+    "read x; isolate A; read x",
+    "heal; restart all; elect A; settle; partition A B | REST; read A x",
+    "heal; restart all; elect A; tick 2; read A x",
+    "heal; restart all; set noop off; elect A; tick 2; read A x; tick; set noop on",
+    "isolate A; submit set x V; tick 3; peek A x",
+    "set followerreads on; read A x; tick; tick; tick; tick",
+    "set followerreads on; read A x; tick; crash leader",
+    "set followerreads on; isolate A; read A x",
+    "set followerreads on; isolate A; submit set x V; submit set y V; tick 3; heal; read A x; lose *->A append; tick 4; keep",
+];
+
 /// Faults with which most sentences would be false, each with its end.
 const FAULTS: &[(&str, &str)] = &[
     ("cut A->B", "heal"),
@@ -264,6 +300,33 @@ fn now_and_the_client_line_are_true_in_random_runs() {
         clients::COMMITTED,
     ]);
     let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
+    assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
+fn now_and_the_answers_are_true_with_switches_and_reads() {
+    let mut coverage = Coverage::default();
+    let mut wrong = Vec::new();
+    let moves = [MOVES, SWITCHES, READS, READS].concat();
+    for seed in super::seeds_or(short_or_long(0..12, 0..150)) {
+        let header = [PIPELINED, PAPER][usize::try_from(seed % 2).expect("small")];
+        wrong.extend(judge_run(seed, header, &moves, &mut coverage).err());
+        let switches = [SWITCHES, READS].concat();
+        wrong.extend(
+            judge_lines(seed, header, &switches, 3, &[waiting::check], &mut coverage).err(),
+        );
+    }
+    for line in [
+        "elect s1; settle; read x; deliver s1->s2; deliver s2->s1",
+        "elect s1; settle; set lease on; tick 6; clock s1 0; isolate s1; tick 60",
+        "set noop off; elect s1; settle; read s2 x; tick",
+        "elect s1; settle; hold s1->s3 append; submit set x 1; tick 2; read s3 x; tick 4; release",
+    ] {
+        let header = "cluster 5; set followerreads on".to_owned();
+        wrong.extend(judge_play(header, &[line.to_owned()], &[now::check], &mut coverage).err());
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    let missing: Vec<_> = now::read_kinds().filter(|kind| !coverage.has_judged(kind)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
 }
 

@@ -63,6 +63,9 @@ impl FinishedStep<'_> {
             if let Some(conflict) = self.rule(key_events).new_conflict(event) {
                 self.push(key_events, event, Kind::Conflict, Some(Conclusion::Conflict(conflict)));
             }
+            if let Some(reply) = self.rule(key_events).new_confirmation(event) {
+                self.push(key_events, event, Kind::Other, Some(Conclusion::Confirmation(reply)));
+            }
         }
         if let Some(split_vote) = self.rule(key_events).new_split_vote(self.moment.steps) {
             self.push(key_events, first, Kind::SplitVote, Some(Conclusion::SplitVote(split_vote)));

@@ -14,6 +14,7 @@ use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, Outcome, RequestId};
 use crate::sim::cluster::{NodeView, Step, looks_like_load};
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, SplitVote};
+use crate::sim::explain::facts::reads::Confirmation;
 use crate::sim::explain::mentions::sender;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::play::Run;
@@ -122,6 +123,11 @@ impl Rule<'_> {
                     counts.has_one_majority() && self.has_campaigned(server, is_this_campaign),
                 )
             }
+            // A server process gets reads too quickly to tell them step by step.
+            Event::ReadWaits { .. } => (
+                if self.is_users_step() { Kind::Action } else { Kind::Other },
+                !self.run.view().is_replay(),
+            ),
             Event::Leader { .. } => (Kind::Win, true),
             Event::SteppedDown { was, .. } => (Kind::StepDown, was == Role::Leader),
             Event::TermAdopted { .. } => (Kind::NewTerm, self.has_found_leader()),
@@ -144,6 +150,8 @@ impl Rule<'_> {
                 )
             }
             Event::Compacted { .. }
+            | Event::ReadIndexSent { .. }
+            | Event::ReadIndexRefused { .. }
             | Event::Transferring { .. }
             | Event::HandedOver { .. }
             | Event::TransferEnded { .. }
@@ -166,6 +174,16 @@ impl Rule<'_> {
             let mut shown = since_action.filter_map(KeyEvent::conflict);
             !has_failed_check && !shown.any(|it| (it.follower, it.term) == (follower, term))
         })
+    }
+
+    /// Returns the confirmation that a sent reply gives to a waiting read, unless it repeats an earlier one.
+    pub(super) fn new_confirmation(&self, event: &ClusterEvent) -> Option<Confirmation> {
+        let view = self.run.view();
+        let confirmation = Confirmation::of(view, event).filter(|_| !view.is_replay())?;
+        let mut shown = self.recent_with_conclusions().filter_map(|it| it.conclusion.as_deref());
+        let is_shown =
+            shown.any(|it| matches!(it, Conclusion::Confirmation(it) if *it == confirmation));
+        (!is_shown).then_some(confirmation)
     }
 
     /// Returns the split vote that the step with this count has completed.

@@ -1,0 +1,169 @@
+//! Finds out what a read without a log entry waits for (diss. 6.4), and which replies bring it closer to its answer.
+
+use super::Facts;
+use crate::raft::ids::{Index, NodeId, RequestId, Term};
+use crate::raft::node::Tally;
+use crate::raft::node::event::ReadHold;
+use crate::raft::transport::Message;
+use crate::sim::cluster::event::{ClusterEvent, Fact, MessageSummary};
+use crate::sim::cluster::{ClusterView, NodeView};
+
+/// How many of a server's waiting reads are looked at. Finding what one waits for takes a pass over the others.
+const READS_SEARCHED_MAX: usize = 64;
+
+/// What a read waits for.
+#[derive(Clone, Copy)]
+pub(crate) enum ReadWait {
+    AtLeader(LeaderWait),
+    /// A follower waits for its leader's read index.
+    Index {
+        follower: NodeId,
+        leader: NodeId,
+        stage: IndexStage,
+    },
+    /// A follower has yet to apply the log up to the read index.
+    Apply {
+        follower: NodeId,
+        index: Index,
+    },
+}
+
+/// What a leader needs before it can vouch for its commit index.
+#[derive(Clone, Copy)]
+pub(crate) enum LeaderWait {
+    /// Its first commit. `needs_write` if its log has no entry from its own term.
+    OwnTerm { leader: NodeId, needs_write: bool },
+    /// A majority's replies to a round of heartbeats.
+    Round(Tally),
+}
+
+/// How far a request for a read index has got.
+#[derive(Clone, Copy)]
+pub(crate) enum IndexStage {
+    Asking,
+    AtLeader(LeaderWait),
+    Replying,
+    /// A message was lost, or the leader has forgotten the request.
+    Lost,
+}
+
+impl Facts<'_> {
+    /// What the newest of the reads at running servers waits for. An older one may be stuck for good.
+    pub(crate) fn read_wait(&self) -> Option<ReadWait> {
+        let running = self.view.nodes().filter(|node| node.is_running());
+        let reads = running.filter_map(|node| Some((node, node.reads().last()?)));
+        let (node, request) = reads.max_by_key(|(_, request)| *request)?;
+        let follower = node.id();
+        Some(match node.read_hold(request)? {
+            ReadHold::Index { leader } => {
+                ReadWait::Index { follower, leader, stage: self.index_stage(leader, request) }
+            }
+            ReadHold::Apply { index, .. } => ReadWait::Apply { follower, index },
+            hold => ReadWait::AtLeader(self.leader_wait(node, hold)?),
+        })
+    }
+
+    fn leader_wait(&self, leader: NodeView<'_>, hold: ReadHold) -> Option<LeaderWait> {
+        match hold {
+            ReadHold::OwnTerm { term, .. } => Some(LeaderWait::OwnTerm {
+                leader: leader.id(),
+                needs_write: leader.log().last().term < term,
+            }),
+            ReadHold::Round { round, .. } => self.replies(leader, round).map(LeaderWait::Round),
+            ReadHold::Index { .. } | ReadHold::Apply { .. } => None,
+        }
+    }
+
+    pub(crate) fn index_stage(&self, leader: NodeId, read: RequestId) -> IndexStage {
+        let messages = || {
+            let in_flight = self.view.messages_in_flight().map(|flight| &flight.envelope);
+            in_flight.chain(self.view.nodes().flat_map(NodeView::outbox)).map(|it| &it.message)
+        };
+        let at_leader = self
+            .view
+            .node(leader)
+            .and_then(|it| self.leader_wait(it, it.raft()?.read_index_hold(read)?));
+        if messages()
+            .any(|it| matches!(it, Message::ReadIndexReply { request, .. } if *request == read))
+        {
+            IndexStage::Replying
+        } else if let Some(wait) = at_leader {
+            IndexStage::AtLeader(wait)
+        } else if messages()
+            .any(|it| matches!(it, Message::ReadIndex { request } if *request == read))
+        {
+            IndexStage::Asking
+        } else {
+            IndexStage::Lost
+        }
+    }
+
+    /// The running leader that would answer a read by its lease now. Of several, the one with the lowest term, whose answer
+    /// may be stale.
+    pub(crate) fn lease_holder(&self) -> Option<NodeId> {
+        let has_lease = |node: &NodeView<'_>| {
+            node.is_running() && node.raft().is_some_and(|it| it.read_by_lease().is_some())
+        };
+        self.view
+            .nodes()
+            .filter(has_lease)
+            .min_by_key(|node| node.hard_state().term)
+            .map(NodeView::id)
+    }
+}
+
+/// The reads that wait for a leader to confirm them: those of its own clients, and those that followers have passed on.
+pub(crate) fn reads_held_by<'a>(
+    view: ClusterView<'a>,
+    leader: NodeView<'a>,
+) -> impl Iterator<Item = (RequestId, ReadHold)> {
+    view.nodes().flat_map(move |node| {
+        node.reads().take(READS_SEARCHED_MAX).filter_map(move |read| {
+            let hold = if node.id() == leader.id() {
+                leader.read_hold(read)
+            } else {
+                leader.raft()?.read_index_hold(read)
+            };
+            Some((read, hold?))
+        })
+    })
+}
+
+/// A voter's reply, now in flight, that a waiting read lacks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Confirmation {
+    pub(crate) follower: NodeId,
+    pub(crate) leader: NodeId,
+    pub(crate) term: Term,
+    /// The round for which the read waits. With leases on, the reply may be to a later one.
+    awaited_round: u64,
+}
+
+impl Confirmation {
+    /// Looks at an event of the last step.
+    pub(crate) fn of(view: ClusterView<'_>, event: &ClusterEvent) -> Option<Self> {
+        let Fact::Sent {
+            number,
+            to,
+            term,
+            brief: MessageSummary::RoundReply { round: answered, .. },
+        } = event.fact
+        else {
+            return None;
+        };
+        let follower = event.node?;
+        let leader = view.node(to).filter(|it| it.hard_state().term == term)?;
+        let rounds = reads_held_by(view, leader).filter_map(|(_, hold)| match hold {
+            ReadHold::Round { round, .. } if round <= answered => Some(round),
+            _ => None,
+        });
+        let awaited_round = rounds.max()?;
+        let is_lacking = leader.raft()?.round_tally(awaited_round).uncounted().contains(follower);
+        (is_lacking && view.message_in_flight(number).is_some()).then_some(Self {
+            follower,
+            leader: to,
+            term,
+            awaited_round,
+        })
+    }
+}

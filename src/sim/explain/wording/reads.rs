@@ -1,0 +1,85 @@
+//! The sentences of the Now pane about reads: what one waits for, or who would answer it by a lease.
+
+use crate::raft::node::Tally;
+use crate::raft::node::event::words::count;
+use crate::sim::explain::facts::Facts;
+use crate::sim::explain::facts::reads::{IndexStage, LeaderWait, ReadWait};
+use crate::sim::explain::facts::situation::{LeaderNews, Situation};
+
+/// Adds the sentences about reads to those about the situation. They replace those that matter less.
+pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: &mut Vec<String>) {
+    if let Some(wait) = facts.read_wait() {
+        match situation {
+            Situation::Led { .. }
+            | Situation::Repaired(_)
+            | Situation::OldEntries { .. }
+            | Situation::Surplus { .. }
+            | Situation::Write { entry: None, .. } => sentences.clear(),
+            // An election is over soon, and its count is what changes.
+            Situation::Candidate { .. } | Situation::Rivals { .. } => {}
+            _ => sentences.truncate(1),
+        }
+        sentences.extend(describe_wait(wait));
+    } else if let Some(leader) = facts.lease_holder() {
+        if let Some(newer) = facts.leader.filter(|it| it.id() != leader) {
+            sentences.truncate(1);
+            sentences.push(format!("{leader} still has a lease, although {} leads.", newer.id()));
+            return;
+        }
+        if matches!(
+            situation,
+            Situation::Led { news: LeaderNews::Agreed | LeaderNews::Idle, .. }
+                | Situation::MinorityLeader { .. }
+        ) {
+            sentences.truncate(1);
+        }
+        sentences.push(format!("{leader} has a lease, so it answers reads at once."));
+    }
+}
+
+fn describe_wait(wait: ReadWait) -> Vec<String> {
+    match wait {
+        ReadWait::AtLeader(LeaderWait::OwnTerm { leader, needs_write }) => vec![
+            format!("A read waits until {leader} commits an entry from its own term."),
+            if needs_write { "That takes a new write." } else { "Until then, it may be behind." }
+                .to_owned(),
+        ],
+        ReadWait::AtLeader(LeaderWait::Round(replies)) => {
+            let leader = replies.server();
+            let confirmations =
+                count(replies.counted().len() as u64, "confirmation", "confirmations");
+            let own = if replies.counted().iter().eq([leader]) { ": its own" } else { "" };
+            vec![
+                format!(
+                    "A read waits until {} confirm that {leader} still leads.",
+                    majority(replies)
+                ),
+                format!("It has {confirmations}{own}."),
+            ]
+        }
+        ReadWait::Index { follower, leader, stage } => vec![
+            format!("A read at {follower} waits for {leader}'s read index."),
+            match stage {
+                IndexStage::Asking => format!("The request has yet to reach {leader}."),
+                IndexStage::AtLeader(LeaderWait::OwnTerm { .. }) => {
+                    format!("First, {leader} must commit an entry from its own term.")
+                }
+                IndexStage::AtLeader(LeaderWait::Round(replies)) => {
+                    format!("First, {} must confirm that {leader} still leads.", majority(replies))
+                }
+                IndexStage::Replying => format!("{leader} has replied."),
+                IndexStage::Lost => "No reply will come.".to_owned(),
+            },
+        ],
+        ReadWait::Apply { follower, index } => {
+            vec![format!("A read waits until {follower} has applied #{index}, its read index.")]
+        }
+    }
+}
+
+fn majority(replies: Tally) -> String {
+    if replies.is_joint() {
+        return "both majorities".to_owned();
+    }
+    format!("{} of {}", replies.needed(), replies.voters().len())
+}
