@@ -75,6 +75,8 @@ table! {
     Joint("joint", Frequency::OnRequest),
     /// With --leases or --follower-reads: features and timers are switched while the cluster runs.
     Switches("switches", Frequency::OnRequest),
+    /// With --leases: the leader is silenced just before late replies reach it, or as its followers restart.
+    LeaseRace("lease-race", Frequency::OnRequest),
 
 }
 
@@ -89,6 +91,6 @@ pub enum Frequency {
     Seldom,
     /// Client requests, which recur at short intervals and are enabled in three quarters of all runs.
     Clients,
-    /// Like `Recurring`, but enabled in all runs or in none, as the options say.
+    /// Like `Recurring`, but enabled only if the options ask for it.
     OnRequest,
 }

@@ -2,7 +2,9 @@
 
 use super::leases;
 use super::state::{Role, Server, Spec};
-use granary::cluster::action::{Action, Request, RequestTarget};
+use granary::cluster::action::{
+    Action, Link, MessageFilter, NetworkAction, Request, RequestTarget,
+};
 use granary::cluster::event::{Outcome, Refusal, Setting, UnknownReason};
 use granary::cluster::{ClusterEvent, Fact};
 use granary::ids::NodeId;
@@ -10,6 +12,7 @@ use granary::node::event::{PrevoteDenial, ReadHold, ReadIndexDenial};
 use granary::node::settings::Backtrack;
 use granary::node::{Event, ReadBasis, RuleName};
 use granary::rng::SeededRng;
+use granary::transport::MessageKind;
 
 /// The rules that have an effect only in such runs.
 pub const RULES: [RuleName; 4] = [
@@ -57,7 +60,24 @@ pub fn some_actions(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
             _ => Action::Submit(RequestTarget::Node(one), read),
         }
     };
-    (0..rng.range(0..=4)).map(|_| action(rng)).collect()
+    let mut actions = if rng.percent(5) { failed_transfer(nodes, rng) } else { Vec::new() };
+    actions.extend((0..rng.range(0..=4)).map(|_| action(rng)));
+    actions
+}
+
+/// A transfer that is given up, while its `TimeoutNow` is held and may yet arrive.
+fn failed_transfer(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
+    let filter =
+        MessageFilter { link: Link { from: None, to: None }, kind: Some(MessageKind::TimeoutNow) };
+    let to = NodeId(rng.range(1..=nodes));
+    vec![
+        Action::Network(NetworkAction::Hold(filter)),
+        Action::Submit(RequestTarget::Leader, Request::Transfer { to }),
+        Action::Tick(20),
+        Action::Submit(RequestTarget::Leader, Request::Read { key: b"k1".as_slice().into() }),
+        Action::Tick(rng.range(0..=9)),
+        Action::Network(NetworkAction::Release(Some(filter))),
+    ]
 }
 
 /// The cluster refuses a heartbeat interval that is not below the shortest timeout.

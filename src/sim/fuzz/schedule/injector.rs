@@ -3,7 +3,7 @@
 use super::{KEYS, Schedule, label, on_node};
 use crate::raft::command::Serial;
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::node::{ChangeKind, MemberChange, NodeSettings};
+use crate::raft::node::{ChangeKind, MemberChange};
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
@@ -16,7 +16,7 @@ use crate::sim::cluster::{Cluster, Setup};
 use crate::sim::fuzz::faults::FaultKind;
 use crate::sim::fuzz::options::FUZZED_NODES_MAX;
 use crate::sim::fuzz::shapes;
-use crate::sim::fuzz::swarm::{draw_node_settings, one_in};
+use crate::sim::fuzz::swarm::one_in;
 use std::sync::Arc;
 
 /// The most ticks by which a late message is delayed.
@@ -25,8 +25,6 @@ const LATE_TICKS_MAX: u64 = 80;
 const FAULT_TICKS_MAX: u64 = 120;
 /// The most ticks until a crash loop restarts its servers.
 const RESTART_TICKS_MAX: u64 = 10;
-/// The most ticks for which leases or reads at followers are switched off.
-const INTERRUPTION_TICKS_MAX: u64 = 20;
 /// The most bytes that a tear of random length keeps.
 const TEAR_BYTES_MAX: u64 = 199;
 /// The number of clients with sessions, whose commands carry serial numbers.
@@ -84,10 +82,11 @@ impl Injector<'_> {
             FaultKind::Members => self.change_members(),
             FaultKind::Joint => self.change_voters(),
             FaultKind::Switches => self.switch_setting(),
+            FaultKind::LeaseRace => self.race_lease(),
         }
     }
 
-    fn act(&mut self, action: Action) {
+    pub(super) fn act(&mut self, action: Action) {
         self.actions.push(action);
     }
 
@@ -100,7 +99,7 @@ impl Injector<'_> {
         usize::try_from(self.rng.range(0..=len as u64 - 1)).expect("it is below a length")
     }
 
-    fn draw_node(&mut self) -> NodeId {
+    pub(super) fn draw_node(&mut self) -> NodeId {
         NodeId(self.rng.range(1..=self.node_count()))
     }
 
@@ -132,7 +131,7 @@ impl Injector<'_> {
         self.schedule_at(tick, action);
     }
 
-    fn schedule_at(&mut self, tick: u64, action: Action) {
+    pub(super) fn schedule_at(&mut self, tick: u64, action: Action) {
         // The list is sorted with the next action last. Within one tick, actions run in the order in which they were scheduled.
         let position = self.schedule.recoveries.partition_point(|(due, _)| *due > tick);
         self.schedule.recoveries.insert(position, (tick, action));
@@ -153,37 +152,6 @@ impl Injector<'_> {
         };
         self.recover_later(Action::Set(normal));
         self.act(Action::Set(faulty));
-    }
-
-    /// Gives one setting of all servers a new value. Leases and reads at followers are only interrupted, so that most of
-    /// the run has them.
-    fn switch_setting(&mut self) {
-        let drawn = draw_node_settings(self.rng);
-        let roll = self.rng.range(0..=8);
-        let recovery_tick = self.now + self.rng.range(1..=INTERRUPTION_TICKS_MAX);
-        let (initial, current) = (self.schedule.setup.node, self.cluster.view().setup().node);
-        // Three heartbeats must fit into the shortest timeout, or a healthy cluster might not keep its leader.
-        let fits = |heartbeat: NodeSettings, election: NodeSettings| {
-            3 * heartbeat.heartbeat_ticks <= election.election_ticks_min()
-        };
-        let setting = match roll {
-            0 => Setting::PreVote(!current.prevote),
-            1 => Setting::CheckQuorum(!current.checkquorum),
-            2 => Setting::Backtrack(drawn.backtrack),
-            3 => Setting::Snapshot(drawn.snapshot_entries),
-            4 if fits(drawn, current) => Setting::Heartbeat(drawn.heartbeat_ticks),
-            5 if fits(current, drawn) => Setting::Election(drawn.election_ticks),
-            6 | 7 if initial.lease => {
-                self.schedule_at(recovery_tick, Action::Set(Setting::Lease(true)));
-                Setting::Lease(false)
-            }
-            8 if initial.follower_reads => {
-                self.schedule_at(recovery_tick, Action::Set(Setting::FollowerReads(true)));
-                Setting::FollowerReads(false)
-            }
-            _ => return,
-        };
-        self.act(Action::Set(setting));
     }
 
     /// Delays a message in flight, or a duplicate of it.

@@ -5,6 +5,7 @@
 //! corruption from a torn write. `injector` turns each fault into actions.
 
 mod injector;
+mod read_features;
 
 use super::faults::FaultKind;
 use super::swarm::Swarm;
