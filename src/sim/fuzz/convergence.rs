@@ -25,7 +25,7 @@ use super::trial::Trial;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::rng::SeededRng;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
-use crate::sim::cluster::action::{Action, Heal, NetworkAction, NodeAction, NodeSelector};
+use crate::sim::cluster::action::{Action, Heal, Links, NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::Setting;
 use crate::sim::cluster::{ClusterView, NodeView};
 
@@ -110,6 +110,9 @@ fn healing_actions(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
         Action::Network(NetworkAction::Heal(Heal::Everything)),
         Action::Node(NodeSelector::All, NodeAction::Clock(NORMAL_CLOCK_RATE)),
     ];
+    if view.network().has_latency() {
+        actions.push(Action::Network(NetworkAction::Latency(Links::ALL, 0)));
+    }
     // A scheduled crash could hit the core later, so crash the node now.
     for node in core.iter() {
         if view.node(node).is_some_and(|node| node.scheduled_crash().is_some()) {

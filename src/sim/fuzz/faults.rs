@@ -77,6 +77,8 @@ table! {
     Switches("switches", Frequency::OnRequest),
     /// With --leases: the leader is silenced just before late replies reach it, or as its followers restart.
     LeaseRace("lease-race", Frequency::OnRequest),
+    /// With --leases or --follower-reads: a server, or one direction of a link, is slow for a while.
+    Latency("latency", Frequency::OnRequest),
 
 }
 

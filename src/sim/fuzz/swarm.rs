@@ -97,6 +97,7 @@ impl Swarm {
             }
             FaultKind::Reads => is_drawn || options.has_read_features(),
             FaultKind::Joint => options.has_joint(),
+            FaultKind::Latency => roll < 4 && options.has_read_features(),
             FaultKind::LeaseRace => roll < 4 && options.has_leases(),
             FaultKind::Switches => options.has_read_features(),
             _ => is_drawn,

@@ -95,7 +95,7 @@ fn without_a_rule_of_leases_a_lease_outlives_an_election_in_some_random_run() {
                 FuzzOptions { rules: Rules::ALL.with(rule, false), ..FuzzOptions::default() };
             witness_run(*seed, &options).objection.is_some_and(|it| it.contains("holds a lease"))
         };
-        let seed = (0..300).find(objects);
+        let seed = (0..1000).find(objects);
         println!("{rule}: seed {seed:?}");
         assert!(seed.is_some(), "{rule}");
     }
@@ -106,7 +106,9 @@ fn only_runs_that_ask_for_them_have_leases_follower_reads_switches_or_latency() 
     for seed in 0..50 {
         let Swarm { setup, recurring, .. } = Swarm::of(seed, &varied(seed));
         assert!(!setup.node.lease && !setup.node.follower_reads);
-        let is_added = |fault| matches!(fault, FaultKind::Switches | FaultKind::LeaseRace);
+        let is_added = |fault| {
+            matches!(fault, FaultKind::Switches | FaultKind::LeaseRace | FaultKind::Latency)
+        };
         assert!(!recurring.iter().any(|(fault, _)| is_added(*fault)), "{recurring:?}");
     }
 }

@@ -3,7 +3,7 @@
 use super::leases;
 use super::state::{Role, Server, Spec};
 use granary::cluster::action::{
-    Action, Link, MessageFilter, NetworkAction, Request, RequestTarget,
+    Action, Link, Links, MessageFilter, NetworkAction, Request, RequestTarget,
 };
 use granary::cluster::event::{Outcome, Refusal, Setting, UnknownReason};
 use granary::cluster::{ClusterEvent, Fact};
@@ -24,7 +24,7 @@ pub const RULES: [RuleName; 4] = [
 
 /// The events that occur only in such runs.
 pub const EVENTS: &[&str] =
-    &["promise-kept", "read-index-sent", "read-index-refused", "read-index-ignored"];
+    &["promise-kept", "read-index-sent", "read-index-refused", "read-index-ignored", "latency"];
 
 pub const SITUATIONS: &[&str] = &[
     "a read by lease",
@@ -56,6 +56,7 @@ pub fn some_actions(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
         match rng.range(0..=9) {
             0 | 1 => Action::Set(some_setting(rng)),
             2 => Action::Tick(rng.range(1..=3)),
+            4 if rng.percent(40) => some_latency(one, NodeId(rng.range(1..=nodes)), rng),
             3 => Action::Submit(RequestTarget::Leader, read),
             _ => Action::Submit(RequestTarget::Node(one), read),
         }
@@ -78,6 +79,18 @@ fn failed_transfer(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
         Action::Tick(rng.range(0..=9)),
         Action::Network(NetworkAction::Release(Some(filter))),
     ]
+}
+
+fn some_latency(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
+    let (links, ticks) = match (rng.range(0..=4), rng.range(0..=6)) {
+        (0, _) => (Links::ALL, 0),
+        (1, ticks) => (Links::OneWay(Link { from: Some(one), to: None }), ticks),
+        (2, ticks) if one != other => {
+            (Links::Between([one, other].map(|it| [it].into_iter().collect()).into()), ticks)
+        }
+        (_, ticks) => (Links::Of(one), ticks),
+    };
+    Action::Network(NetworkAction::Latency(links, ticks))
 }
 
 /// The cluster refuses a heartbeat interval that is not below the shortest timeout.

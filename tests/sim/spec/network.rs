@@ -9,8 +9,9 @@ use super::ids::Ids;
 use super::state::{Body, Packet, Received, Server, Spec, Verdict};
 use super::{follower_reads, leases, sending, snapshots};
 use granary::cluster::ClusterView;
+use granary::cluster::action::Links;
 use granary::cluster::event::{ArmedCrash, Loss, MessageSummary};
-use granary::ids::NodeId;
+use granary::ids::{NodeId, NodeSet};
 use granary::log::{Entries, LogPosition};
 use granary::transport::{AppendOutcome, Envelope, Message, MessageNumber};
 
@@ -163,6 +164,41 @@ pub fn is_as_sent(packet: &Packet, number: u64, view: ClusterView<'_>) -> Verdic
     let seen = packet_of(&flight.envelope);
     demand!(seen == *packet, "m{number} says {seen:?}, but s{} sent {packet:?}", packet.from);
     Ok(())
+}
+
+/// A new message is due after the network's delay and its link's latency.
+pub fn is_due_in_time(spec: &Spec, packet: &Packet, number: u64, view: ClusterView<'_>) -> Verdict {
+    let Some(flight) = view.message_in_flight(MessageNumber(number)) else {
+        return Ok(());
+    };
+    let latency = spec.latency.get(&(packet.from, packet.to)).copied().unwrap_or(0);
+    let ((shortest, longest), ticks) = (spec.delay, flight.due.0 - flight.sent.0);
+    demand!(
+        (shortest + latency..=longest + latency).contains(&ticks),
+        "m{number} takes {ticks} ticks on a link with a latency of {latency}"
+    );
+    Ok(())
+}
+
+/// Replaces the latency of the named links between the servers that exist.
+#[deny(clippy::wildcard_enum_match_arm)]
+pub fn set_latency(spec: &mut Spec, links: &Links, ticks: u64) {
+    let everyone: NodeSet = spec.servers.keys().map(|id| NodeId(*id)).collect();
+    let named = |end: Option<NodeId>| end.map_or(everyone, |node| [node].into_iter().collect());
+    let senders_and_receivers = match links {
+        Links::Of(node) => vec![(named(Some(*node)), everyone), (everyone, named(Some(*node)))],
+        Links::OneWay(link) => vec![(named(link.from), named(link.to))],
+        Links::Between(groups) => {
+            let listed = groups.iter().copied().fold(NodeSet::EMPTY, NodeSet::union);
+            groups.iter().map(|group| (*group, listed.difference(*group))).collect()
+        }
+        other => panic!("the second Raft does not know {other:?}"),
+    };
+    for (senders, receivers) in senders_and_receivers {
+        for from in senders.iter() {
+            spec.latency.extend(receivers.iter().map(|to| ((from.0, to.0), ticks)));
+        }
+    }
 }
 
 /// Cuts or heals every link from one set of servers to another.

@@ -9,7 +9,7 @@ use super::{
     replication, sending, snapshots, switches, transfer,
 };
 use granary::cluster::action::{Cut, Heal, Request};
-use granary::cluster::event::{Cause, CrashKind, Outcome, Refusal};
+use granary::cluster::event::{Cause, CrashKind, Outcome, Refusal, Setting};
 
 use granary::cluster::{ClusterEvent, ClusterView, Fact, Setup};
 use granary::ids::{NodeId, NodeSet};
@@ -22,7 +22,8 @@ impl Spec {
     /// The initial state of a cluster.
     pub fn new(setup: &Setup, view: ClusterView<'_>) -> Self {
         let everyone: Ids = (1..=setup.nodes).collect();
-        let mut spec = Self::default();
+        let delay = (setup.network.delay_min, setup.network.delay_max);
+        let mut spec = Self { delay, ..Self::default() };
         for id in everyone.iter() {
             let mut s = Server {
                 id: *id,
@@ -119,6 +120,7 @@ impl Spec {
             Fact::Sent { number, to, term, brief } => {
                 let packet = network::send(s, to.0, term.0, *brief)?;
                 network::is_as_sent(&packet, number.0, view)?;
+                network::is_due_in_time(self, &packet, number.0, view)?;
                 self.messages.insert(number.0, packet);
                 Ok(())
             }
@@ -191,9 +193,10 @@ impl Spec {
             | Fact::Released(_)
             | Fact::Losing(_)
             | Fact::Keeping(_)
-            | Fact::LatencySet { .. }
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. } => {}
+            Fact::LatencySet { links, ticks } => network::set_latency(self, links, *ticks),
+            Fact::Set(Setting::Delay(shortest, longest)) => self.delay = (*shortest, *longest),
             Fact::Set(setting) => {
                 self.servers.values_mut().for_each(|s| switches::switch(s, *setting));
             }

@@ -455,6 +455,10 @@ pub struct Spec {
     pub messages: BTreeMap<u64, Packet>,
     pub lost_last: Option<(u64, Packet)>,
     pub cut: BTreeSet<(u64, u64)>,
+    /// The shortest and the longest delay of a message.
+    pub delay: (u64, u64),
+    /// The ticks that each link adds to the delay of its messages.
+    pub latency: BTreeMap<(u64, u64), u64>,
     /// Servers that are cut off from all others, including those that join later.
     pub isolated: BTreeSet<u64>,
     pub requests: BTreeMap<u64, Asked>,

@@ -83,6 +83,7 @@ impl Injector<'_> {
             FaultKind::Joint => self.change_voters(),
             FaultKind::Switches => self.switch_setting(),
             FaultKind::LeaseRace => self.race_lease(),
+            FaultKind::Latency => self.add_latency(),
         }
     }
 
@@ -104,7 +105,7 @@ impl Injector<'_> {
     }
 
     /// A random node, biased towards the leader.
-    fn draw_victim(&mut self) -> NodeId {
+    pub(super) fn draw_victim(&mut self) -> NodeId {
         let node = self.draw_node();
         let prefers_leader = one_in(3, self.rng);
         if prefers_leader { self.cluster.leader().unwrap_or(node) } else { node }
@@ -126,7 +127,7 @@ impl Injector<'_> {
     }
 
     /// Schedules the action that ends a fault, at a random later tick.
-    fn recover_later(&mut self, action: Action) {
+    pub(super) fn recover_later(&mut self, action: Action) {
         let tick = self.draw_recovery_tick();
         self.schedule_at(tick, action);
     }
@@ -203,7 +204,7 @@ impl Injector<'_> {
     }
 
     /// The two nodes in a random order, as sender and receiver.
-    fn draw_direction(&mut self, a: NodeId, b: NodeId) -> (NodeId, NodeId) {
+    pub(super) fn draw_direction(&mut self, a: NodeId, b: NodeId) -> (NodeId, NodeId) {
         if one_in(2, self.rng) { (a, b) } else { (b, a) }
     }
 

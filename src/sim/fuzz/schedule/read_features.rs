@@ -5,13 +5,15 @@ use crate::raft::node::NodeSettings;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{
-    Action, Link, MessageFilter, NetworkAction, NodeAction, NodeSelector,
+    Action, Link, Links, MessageFilter, NetworkAction, NodeAction, NodeSelector,
 };
 use crate::sim::cluster::event::Setting;
 use crate::sim::fuzz::swarm::{draw_node_settings, one_in};
 
 /// The most ticks for which leases or reads at followers are switched off.
 const INTERRUPTION_TICKS_MAX: u64 = 20;
+/// The highest latency, at which a round trip outlasts most leases.
+const LATENCY_TICKS_MAX: u64 = 8;
 
 impl Injector<'_> {
     /// Gives one setting of all servers a new value. Leases and reads at followers are only interrupted, so that most of
@@ -45,6 +47,20 @@ impl Injector<'_> {
         self.act(Action::Set(setting));
     }
 
+    /// Slows down all links of a server, or one direction of a link.
+    pub(super) fn add_latency(&mut self) {
+        let (victim, peer) = (self.draw_victim(), self.draw_node());
+        let (from, to) = self.draw_direction(victim, peer);
+        let links = if one_in(2, self.rng) || from == to {
+            Links::Of(victim)
+        } else {
+            Links::OneWay(Link { from: Some(from), to: Some(to) })
+        };
+        let ticks = self.rng.range(1..=LATENCY_TICKS_MAX);
+        self.recover_later(Action::Network(NetworkAction::Latency(links.clone(), 0)));
+        self.act(Action::Network(NetworkAction::Latency(links, ticks)));
+    }
+
     /// Silences the leader at a moment when an election can follow as closely on its lease as possible. Independent faults
     /// almost never line up like this.
     pub(super) fn race_lease(&mut self) {
@@ -76,9 +92,12 @@ impl Injector<'_> {
             if challenger == leader || others.is_empty() {
                 return;
             }
-            let to_challenger = filter(Some(leader), Some(challenger), None);
-            self.act(Action::Network(NetworkAction::Lose(to_challenger)));
-            self.schedule_at(end, Action::Network(NetworkAction::Keep(Some(to_challenger))));
+            // The others get no new entries either, or they would refuse the challenger for its log.
+            let appends = filter(Some(leader), None, Some(MessageKind::Append));
+            for lost in [filter(Some(leader), Some(challenger), None), appends] {
+                self.act(Action::Network(NetworkAction::Lose(lost)));
+                self.schedule_at(end, Action::Network(NetworkAction::Keep(Some(lost))));
+            }
             let restart_tick = self.now + timeout / 2 + ticks;
             self.schedule_at(restart_tick, silence);
             for action in [NodeAction::Crash, NodeAction::Restart] {
