@@ -6,9 +6,9 @@ use super::stale_reads::{NewestWrite, acknowledgement};
 use crate::raft::ids::{Index, NodeId, Tick};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
-use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Outcome, RequestId};
+use crate::sim::cluster::{ClusterView, NodeView};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -108,7 +108,7 @@ impl RequestLog {
                                 event.node.and_then(|id| view?.node(id)).filter(|it| it.is_up());
                             !write.has_replaced(
                                 outcome,
-                                server.map_or(write.index, |it| it.applied_index()),
+                                server.map_or(write.index, NodeView::applied_index),
                             )
                         });
                     }
