@@ -250,12 +250,16 @@ fn packet_of(envelope: &Envelope) -> Packet {
         }
         other => panic!("the second Raft does not know {other:?}"),
     };
-    let round = match envelope.message {
-        Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } => round,
+    let round = round_of(&envelope.message);
+    Packet { from: envelope.from.0, to: envelope.to.0, term: envelope.term.0, body, round }
+}
+
+fn round_of(message: &Message) -> u64 {
+    match message {
+        Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } => *round,
         Message::ReadIndexReply { grant: Some(grant), .. } => grant.round.get(),
         _ => 0,
-    };
-    Packet { from: envelope.from.0, to: envelope.to.0, term: envelope.term.0, body, round }
+    }
 }
 
 fn entries_of(entries: &Entries) -> Vec<super::state::Entry> {

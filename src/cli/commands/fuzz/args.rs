@@ -39,7 +39,7 @@ pub struct FuzzArgs {
     /// Servers, 1 to 7 [default: random for each seed]
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_NODES_MAX))]
     nodes: Option<u64>,
-    /// How many ticks the faults last [default: depends on --profile]
+    /// How many ticks the faults last [default: by profile]
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_TICKS_MAX))]
     ticks: Option<u64>,
     /// Length of the runs; long and soak also fail if a coverage counter stays at zero
@@ -54,15 +54,15 @@ pub struct FuzzArgs {
     /// The runs then use `members`. Switching off both-majorities or joint-commits-first implies this option.
     #[arg(long)]
     joint: bool,
-    /// Also read by lease, and switch features during the runs
+    /// Also read by lease, without clock faults
     ///
-    /// A lease trusts the clocks, so the runs then have no clock faults, pauses or early elections. Switching off a rule of
-    /// leases implies this option.
+    /// A lease trusts the clocks, so no server is paused or times out early either. The runs also have latency, and
+    /// switch features. Switching off a rule of leases implies this option.
     #[arg(long)]
     leases: bool,
-    /// Also read at followers and learners, and switch features during the runs
+    /// Also read at followers and learners
     ///
-    /// Switching off follower-applies-first implies this option.
+    /// The runs also have latency, and switch features. Switching off follower-applies-first implies this option.
     #[arg(long)]
     follower_reads: bool,
     #[command(flatten)]
