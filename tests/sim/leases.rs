@@ -78,3 +78,24 @@ fn a_search_refuses_leases_and_says_why() {
         after(3, LEASE).app.simulation.find("leaders >= 2", 100).expect_err("it is refused");
     assert!(error.contains("a lease would never run out"), "{error}");
 }
+
+#[test]
+fn faults_after_the_promises_have_ended_are_not_named() {
+    for late in [
+        "tick s2 1; tick s3 1",
+        "clock s2 s3 2; tick 1",
+        "elect s2; elect s3",
+        "pause s1; resume s1",
+    ] {
+        let statements = [LEASE, RENEW, "clock s1 0.1; isolate s1", NEWER_WRITE, late, "read s1 x"];
+        assert_eq!(blame(3, &statements), "s1's clock ran slow", "{late}");
+    }
+}
+
+#[test]
+fn a_slow_clock_is_not_named_before_the_lease_would_have_ended() {
+    let missed = "timeout s3 900; isolate s3; tick 12; heal; cut s1->s3";
+    let early = "isolate s1; clock s1 0.5; tick 2; elect s2";
+    let statements = [LEASE, missed, RENEW, early, NEWER_WRITE_AT_ONCE, "read s1 x"];
+    assert_eq!(blame(3, &statements), "`elect` made s2 campaign during its promise");
+}

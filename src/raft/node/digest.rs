@@ -203,6 +203,9 @@ impl RaftNode {
         // The tick counts below matter only until they reach this timeout, so they are capped there.
         let timeout = self.settings.election_ticks_min();
         let clocks_run = digest.clocks_run();
+        if clocks_run || self.settings.lease {
+            digest.write(has_handed_over);
+        }
         if self.snapshot.is_some() {
             // With frozen clocks, it only matters whether the wait for a snapshot's reply has timed out.
             let installing =
@@ -214,7 +217,7 @@ impl RaftNode {
             }));
         }
         if clocks_run {
-            if self.rules.is_pipelining() || self.settings.lease {
+            if self.has_one_heartbeat_timer() {
                 digest.write(silent_ticks);
             }
             if !self.rules.is_pipelining() {
@@ -224,7 +227,7 @@ impl RaftNode {
                         .map(|(node, progress)| (node, progress.retries.ticks_since_send())),
                 );
             }
-            digest.write((transfer.map(|transfer| transfer.left), has_handed_over));
+            digest.write(transfer.map(|transfer| transfer.left));
             if self.settings.checks_quorum() {
                 let follower_silences = progress
                     .iter()

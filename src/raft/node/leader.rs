@@ -26,7 +26,7 @@ pub struct Leadership {
     pub(super) progress: NodeMap<Progress>,
     /// The votes that elected this leader.
     pub(super) election: Box<Tally>,
-    /// Ticks since the last heartbeats. Without pipelining or leases, each follower has a timer of its own instead.
+    /// Ticks since the last heartbeats, unless each follower has a timer of its own.
     pub(super) silent_ticks: u64,
     pub(super) transfer: Option<Transfer>,
     /// Whether it has sent `TimeoutNow` in this term.

@@ -32,6 +32,20 @@ pub struct Lease {
     pub left: u64,
 }
 
+/// Why a node holds no lease.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum NoLease {
+    /// It does not lead, or leases are off.
+    NotApplicable,
+    /// It has sent `TimeoutNow` in this term.
+    HandedOver,
+    NoOwnCommit,
+    /// No majority has answered a round since the election, or since `lease` or `election` was last set.
+    NoRound,
+    RunOut,
+}
+
 /// When a leader sent its recent rounds, by its own clock. Only rounds since leases came on, or since the election timeout
 /// last changed, are known to it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -74,43 +88,53 @@ impl RoundTimes {
 impl RaftNode {
     /// The lease that this node holds now, by its own clock.
     pub fn lease(&self) -> Option<Lease> {
+        self.check_lease().ok()
+    }
+
+    /// Like [`Self::lease`], with the reason if there is none.
+    pub fn check_lease(&self) -> Result<Lease, NoLease> {
         self.lease_under(self.rules)
     }
 
     /// Proves a read by the lease, if the node holds one. The caller may then answer from its store as soon as it has
     /// applied what is committed. Otherwise call [`Self::read`]. Also returns a disabled rule that would have ended the lease.
     pub fn read_by_lease(&self) -> Option<(ReadProof, Option<RuleName>)> {
-        if !self.settings.lease || self.transferring().is_some() {
+        if self.transferring().is_some() {
             return None;
         }
         let Lease { round, replies, age, left } = self.lease()?;
-        let (_, rule_off) = self.rules.judge(|rules| self.lease_under(rules).is_some());
+        let (_, rule_off) = self.rules.judge(|rules| self.lease_under(rules).is_ok());
         let basis = ReadBasis::Lease { age, ticks: age + left };
         Some((ReadProof { round, answered: replies.of_others().counted(), basis }, rule_off))
     }
 
-    fn lease_under(&self, rules: Rules) -> Option<Lease> {
-        let RoleState::Leader(leadership) = &self.state else {
-            return None;
+    fn lease_under(&self, rules: Rules) -> Result<Lease, NoLease> {
+        let leadership = match &self.state {
+            RoleState::Leader(leadership) if self.settings.lease => leadership,
+            _ => return Err(NoLease::NotApplicable),
         };
-        let rounds = leadership.reads.as_deref()?;
-        let times = rounds.times.as_ref()?;
-        let (round, replies) = self.latest_confirmed_round(rules)?;
-        let rounds_since = rounds.round - round.get();
         let commit_term = self.log.term_at(self.commit_index).unwrap_or_default();
-        if rounds_since >= times.count
-            || !commit::knows_what_is_committed(rules, commit_term, self.hard_state.term)
-        {
-            return None;
+        if !commit::knows_what_is_committed(rules, commit_term, self.hard_state.term) {
+            return Err(NoLease::NoOwnCommit);
         }
+        let rounds = leadership.reads.as_deref().ok_or(NoLease::NoRound)?;
+        let (round, replies) = self.latest_confirmed_round(rules).ok_or(NoLease::NoRound)?;
+        let rounds_since = rounds.round - round.get();
+        let times = rounds
+            .times
+            .as_ref()
+            .filter(|times| rounds_since < times.count)
+            .ok_or(NoLease::NoRound)?;
         let facts = LeaseFacts {
             since_sending: times.age(rounds_since),
             since_arrival: times.confirmed_at.map(|tick| times.now - tick),
             has_handed_over: leadership.has_handed_over,
         };
         let age = reads::lease_age(rules, facts)?;
-        let left = self.settings.lease_ticks().checked_sub(age).filter(|left| *left > 0)?;
-        Some(Lease { round, replies, age, left })
+        match self.settings.lease_ticks().saturating_sub(age) {
+            0 => Err(NoLease::RunOut),
+            left => Ok(Lease { round, replies, age, left }),
+        }
     }
 
     /// The latest round that a majority has answered, with the tally of its replies.

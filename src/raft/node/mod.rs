@@ -251,7 +251,7 @@ pub use digest::{Clocks, Digest};
 pub use effects::{Effects, Outgoing, SaveNumber, SendAfter};
 pub use event::{Decision, Event};
 pub use follower_reads::ReadEnd;
-pub use lease::Lease;
+pub use lease::{Lease, NoLease};
 pub use membership::{ChangeKind, MemberChange};
 pub use progress::{CanSend, Progress};
 pub use promise::Promise;

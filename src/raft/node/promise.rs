@@ -22,18 +22,15 @@ pub struct Promise {
 
 impl Promise {
     pub(super) fn clause(self, wording: Wording) -> String {
-        let Wording { it, its, has, .. } = wording;
-        let ago = wording.ticks(self.ago);
-        let lease = "a lease may rest on";
-        match (self.leader, self.ago) {
-            (Some(leader), 0) => {
-                format!("{it} {has} just heard from {leader}, and {lease} {its} promise")
-            }
-            (Some(leader), _) => {
-                format!("{it} heard from {leader} {ago} ago, and {lease} {its} promise")
-            }
-            (None, 0) => format!("{it} {has} just restarted, and {lease} an earlier promise"),
-            (None, _) => format!("{it} restarted {ago} ago, and {lease} an earlier promise"),
+        let Wording { it, has, .. } = wording;
+        let (event, promise) = match self.leader {
+            Some(leader) => (format!("heard from {leader}"), "promised not to vote yet"),
+            None => ("restarted".to_owned(), "may have promised a leader not to vote yet"),
+        };
+        if self.ago == 0 {
+            format!("{it} {has} just {event}, and {promise}")
+        } else {
+            format!("{it} {event} {} ago, and {promise}", wording.ticks(self.ago))
         }
     }
 }

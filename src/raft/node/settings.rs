@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 ///
 /// Later releases may add fields, so build it with `..NodeSettings::default()`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a feature of its own")]
 pub struct NodeSettings {
     /// The range of election timeouts. With `None`, no election timer runs unless a timeout is forced.
     pub election_ticks: Option<(u64, u64)>,

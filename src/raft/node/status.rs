@@ -86,11 +86,11 @@ impl RaftNode {
         self.timer
     }
 
-    /// Ticks since the last heartbeats; `None` if the node is not the leader. Without pipelining or leases, each
-    /// follower has its own timer, and this returns the maximum.
+    /// Ticks since the last heartbeats; `None` if the node is not the leader. If each follower has its own
+    /// timer, this returns the maximum.
     pub fn ticks_since_heartbeat(&self) -> Option<u64> {
         match &self.state {
-            RoleState::Leader(leadership) if self.rules.is_pipelining() || self.settings.lease => {
+            RoleState::Leader(leadership) if self.has_one_heartbeat_timer() => {
                 Some(leadership.silent_ticks)
             }
             RoleState::Leader(leadership) => leadership
@@ -100,6 +100,11 @@ impl RaftNode {
                 .max(),
             _ => None,
         }
+    }
+
+    /// Whether a leader sends all its heartbeats together. If pipelining and leases are both off, each follower has a timer.
+    pub(crate) fn has_one_heartbeat_timer(&self) -> bool {
+        self.rules.is_pipelining() || self.settings.lease
     }
 
     pub fn settings(&self) -> &NodeSettings {

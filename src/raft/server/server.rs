@@ -100,7 +100,7 @@ impl Server {
         self.outbox.iter()
     }
 
-    /// Hashes everything that determines the server's future behaviour. Request ids are left out.
+    /// Hashes everything that determines the server's future behaviour. Request ids are left out, unless messages carry them.
     pub fn digest(&self, digest: &mut Digest) {
         let Self {
             node,

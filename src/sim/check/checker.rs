@@ -12,11 +12,10 @@ use super::clients::ClientLedger;
 use super::committed_log::CommittedLog;
 use super::disks::{Corruption, DiskImage, DiskModel};
 use super::invariants::Invariant;
-use super::leases::LeaseLedger;
+use super::leases::{LeaseFault, LeaseLedger};
 use super::logs::END_OF_LOG;
 use super::node_model::{KnownHashes, NodeModel, last_common_index};
-use super::violation::ViolationKind;
-use super::violation::{DiskLosses, Violation, describe_log};
+use super::violation::{DiskLosses, Violation, ViolationKind, describe_log};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::{Event, Rules, SaveNumber};
@@ -291,9 +290,24 @@ impl Checker {
             rules: self.rules,
             outside: self.disk_losses,
             kind,
+            lease_faults: None,
             start_doubt: self.start_doubt,
         };
         Arc::make_mut(&mut self.violations).push(violation);
+    }
+
+    /// Reports a stale read, with the faults that broke its lease.
+    pub(super) fn report_stale_read(
+        &mut self,
+        cx: EventContext<'_>,
+        problem: String,
+        faults: Vec<LeaseFault>,
+    ) {
+        let position = self.violations.len();
+        self.report(cx, Invariant::Linearizable, problem);
+        if !faults.is_empty() && position < self.violations.len() {
+            Arc::make_mut(&mut self.violations)[position].lease_faults = Some(Arc::new(faults));
+        }
     }
 
     /// Initialises the committed log from the node with the highest preset commit index. All these entries count as
@@ -366,14 +380,15 @@ impl Checker {
         match *event {
             Event::Campaign { term, why, .. } => {
                 self.on_term_entered(cx, term);
-                self.on_campaign(cx, why);
+                self.on_vote(cx, term, Some(why));
             }
+            Event::VoteGranted { term, .. } => self.on_vote(cx, term, None),
             Event::Precampaign { why, .. } => self.on_precampaign(cx, why),
             Event::TermAdopted { to: term, .. } => self.on_term_entered(cx, term),
             Event::ReadIndexSent {
                 request, index, round, answered, lease_age: Some(_), ..
-            } => {
-                self.on_lease_grant(cx, request, index, (round, answered));
+            } if index < self.clients.last_seen => {
+                self.on_stale_grant(cx, request, round, answered);
             }
             Event::VoteCounted { from, term, .. } => self.on_vote_counted(cx, from, term),
             Event::Leader { term, votes, .. } => {

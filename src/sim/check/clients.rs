@@ -7,7 +7,7 @@
 use super::checker::{Checker, EventContext};
 use super::commits::command_of;
 use super::invariants::Invariant;
-use super::violation::{ViolationKind, describe_log};
+use super::violation::describe_log;
 use crate::raft::ids::Index;
 use crate::raft::log::wire::serial_of;
 use crate::raft::log::{LogPosition, RaftLog};
@@ -123,6 +123,10 @@ impl ClientLedger {
         if let Some(slot) = self.slot_of(id) {
             self.open_requests[slot].entry = Some((position, hash));
         }
+    }
+
+    pub(super) fn is_open(&self, id: RequestId) -> bool {
+        self.slot_of(id).is_some()
     }
 
     /// Finds an open request. Tries the newest first, because that is the usual one.
@@ -288,13 +292,8 @@ impl Checker {
             let problem = format!(
                 "answers {request} as of {state}, but another client had already seen #{seen_before}"
             );
-            let faults = proof.map_or_else(Vec::new, |proof| self.lease_faults(cx, request, proof));
-            self.report_kind(
-                cx,
-                Invariant::Linearizable,
-                ViolationKind::StaleRead(faults),
-                problem,
-            );
+            let faults = proof.and_then(|proof| self.lease_faults(cx, request, proof));
+            self.report_stale_read(cx, problem, faults.unwrap_or_default());
         }
         self.clients.last_seen = self.clients.last_seen.max(applied);
     }

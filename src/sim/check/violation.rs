@@ -8,6 +8,7 @@ use crate::raft::text::join_with;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::settings::StartDoubt;
 use std::fmt;
+use std::sync::Arc;
 
 /// A sentence names at most this many rules, and counts the rest.
 const RULES_NAMED_MAX: usize = 3;
@@ -27,16 +28,17 @@ pub struct Violation {
     /// The disk faults so far that lie outside Raft's fault model.
     pub outside: DiskLosses,
     pub(crate) kind: ViolationKind,
+    /// The faults that broke a lease, if any did. A thin pointer keeps the results that hold a violation small.
+    pub(super) lease_faults: Option<Arc<Vec<LeaseFault>>>,
     pub(crate) start_doubt: Option<StartDoubt>,
 }
 
 /// Distinguishes violations of one invariant that need different wording.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ViolationKind {
     /// A server leads without the votes of a majority. The sentence says how many it needs.
     TooFewVotes,
-    /// A read from a store is outdated. If it relied on a lease, these faults broke that.
-    StaleRead(Vec<LeaseFault>),
+
     Other,
 }
 
@@ -101,12 +103,7 @@ impl Violation {
 
     /// What broke the lease, such as `s1's clock ran slow`; `None` unless a clock or an early election caused a stale read.
     pub fn lease_failure(&self) -> Option<String> {
-        match &self.kind {
-            ViolationKind::StaleRead(faults) if !faults.is_empty() => {
-                Some(join_with("and", faults))
-            }
-            _ => None,
-        }
+        self.lease_faults.as_ref().map(|faults| join_with("and", faults.iter()))
     }
 
     /// `while majority is off`; `None` if no rule was off.

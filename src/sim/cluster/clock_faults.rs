@@ -3,45 +3,33 @@
 
 use super::event::EventId;
 use super::member::{NORMAL_CLOCK_RATE, SimMember};
+use crate::raft::ids::Tick;
 
-/// A way in which a server's clock departs from the global one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum ClockFault {
-    Slow,
-    Fast,
-    Paused,
-    /// It was advanced alone, by `tick s2`.
-    Ticked,
+/// The last tick that has passed under each fault of a server's clock; 0 if none has.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct ClockFaults {
+    pub(crate) slow: Tick,
+    pub(crate) fast: Tick,
+    pub(crate) paused: Tick,
+    /// The first event after the clock was last advanced alone, by `tick s2`.
+    pub(crate) ticked: EventId,
+    /// The ticks up to this one are accounted for.
+    as_of: Tick,
 }
 
-/// For each [`ClockFault`], the first event after it was last seen.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct ClockFaults([EventId; 4]);
-
 impl SimMember {
-    /// Records the faults that are in force, before an action may end them. `is_ticked` is for the action `tick s2`.
-    pub(super) fn record_clock_faults(&mut self, is_ticked: bool, next_event: EventId) {
-        for fault in [ClockFault::Slow, ClockFault::Fast, ClockFault::Paused] {
-            if self.has_clock_fault(fault) {
-                self.clock_faults.0[fault as usize] = next_event;
-            }
-        }
-        if is_ticked {
-            self.clock_faults.0[ClockFault::Ticked as usize] = next_event;
-        }
-    }
-
-    /// Whether the fault was in force at any time after the event `start`.
-    pub(super) fn has_had_clock_fault(&self, fault: ClockFault, start: EventId) -> bool {
-        self.has_clock_fault(fault) || self.clock_faults.0[fault as usize] > start
-    }
-
-    fn has_clock_fault(&self, fault: ClockFault) -> bool {
-        match fault {
-            ClockFault::Slow => self.clock.rate < NORMAL_CLOCK_RATE,
-            ClockFault::Fast => self.clock.rate > NORMAL_CLOCK_RATE,
-            ClockFault::Paused => self.is_up() && !self.is_awake(),
-            ClockFault::Ticked => false,
+    /// The faults up to `now`. Store them before every action, because it may begin or end one.
+    pub(super) fn clock_faults_at(&self, now: Tick) -> ClockFaults {
+        let old = self.clock_faults;
+        let last = |is_in_force: bool, old_tick: Tick| {
+            if is_in_force && now > old.as_of { now } else { old_tick }
+        };
+        ClockFaults {
+            slow: last(self.is_awake() && self.clock.rate < NORMAL_CLOCK_RATE, old.slow),
+            fast: last(self.clock.rate > NORMAL_CLOCK_RATE, old.fast),
+            paused: last(self.is_up() && !self.is_awake(), old.paused),
+            ticked: old.ticked,
+            as_of: now,
         }
     }
 }

@@ -42,7 +42,7 @@ pub mod view;
 
 pub use action::Action;
 pub use bounds::{OutOfBounds, SlowHeartbeat};
-pub(crate) use clock_faults::ClockFault;
+pub(crate) use clock_faults::ClockFaults;
 pub use cluster::{Cluster, EventBuffer};
 pub use event::{
     ArmedCrash, Cause, ClusterEvent, CrashKind, EVENTS, EventId, EventRow, Fact, Loss,

@@ -11,9 +11,8 @@ use super::trace::EventRecorder;
 use crate::raft::ids::{NodeId, NodeMap, NodeSet, Tick};
 use crate::raft::log::addresses::Addresses;
 use crate::raft::rng::SeededRng;
-use crate::raft::transport::wire;
 use crate::raft::transport::{
-    Envelope, InFlight, MemTransport, MessageKind, MessageNumber, Transport,
+    Envelope, InFlight, MemTransport, MessageKind, MessageNumber, Transport, wire,
 };
 use std::sync::Arc;
 

@@ -308,9 +308,10 @@ impl SimMember {
         effects: &mut Effects,
     ) -> Result<StepOutcome, StepError> {
         let was_drifting = self.is_drifting();
-        self.record_clock_faults(matches!(action, NodeAction::Tick(_)), env.recorder.next_id());
+        self.clock_faults = self.clock_faults_at(env.recorder.now());
         match action {
             NodeAction::Tick(ticks) => {
+                self.clock_faults.ticked = env.recorder.next_id();
                 for _ in 0..*ticks {
                     self.tick(env, effects);
                 }

@@ -3,7 +3,7 @@
 //! A node that is down shows what its disk holds; its volatile state reads as initial values.
 
 use super::action::MessageFilter;
-use super::clock_faults::ClockFault;
+use super::clock_faults::ClockFaults;
 use super::cluster::Cluster;
 use super::event::{ArmedCrash, EventId, RequestId};
 use super::member::{Process, Running, SimMember};
@@ -15,8 +15,7 @@ use super::trace::TraceHash;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::wire::members_of;
 use crate::raft::log::{Config, Entry, HardState, Members, RaftLog};
-use crate::raft::node::event::JointStep;
-use crate::raft::node::event::ReadHold;
+use crate::raft::node::event::{JointStep, ReadHold};
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, MemberChange, RaftNode, Role, Rules};
 use crate::raft::snapshot::Snapshot;
@@ -430,9 +429,9 @@ impl<'a> NodeView<'a> {
         self.member.local_ticks
     }
 
-    /// Whether its clock had this fault at any time after the event `start`.
-    pub(crate) fn has_had_clock_fault(self, fault: ClockFault, start: EventId) -> bool {
-        self.member.has_had_clock_fault(fault, start)
+    /// When its clock was last out of step, up to the current tick `now`.
+    pub(crate) fn clock_faults(self, now: Tick) -> ClockFaults {
+        self.member.clock_faults_at(now)
     }
 
     /// Returns how many global ticks it takes for `local_ticks` to pass, or `None` if the node's clock is stopped.

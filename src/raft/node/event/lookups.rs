@@ -137,6 +137,7 @@ impl Event {
     }
 
     /// The rule that governs this event, if there is one. `me` is the server on which it happened.
+    #[expect(clippy::too_many_lines, reason = "one arm per rule")]
     pub fn rule(&self, me: NodeId) -> Option<RuleName> {
         use RuleName as R;
         if let Some(rule) = self.joint_rule() {

@@ -285,9 +285,6 @@ pub(crate) fn lease_clause(replied: NodeSet, round: u64, age: u64) -> String {
     if replied.is_empty() {
         return "it holds a lease, and needs no other server for a majority".to_owned();
     }
-    let began = if age == 0 { "in this tick".to_owned() } else { format!("{} ago", ticks(age)) };
-    format!(
-        "{} replied to round {round}, so it holds a lease, which began {began} by its own clock",
-        nodes(replied)
-    )
+    let (age, replied) = (ticks(age), nodes(replied));
+    format!("it holds a lease that is {age} old by its clock: {replied} replied to round {round}")
 }

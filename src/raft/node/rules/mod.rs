@@ -167,8 +167,8 @@ table! {
 }
 
 const _: () = assert!(
-    RULES.len() <= u128::BITS as usize,
-    "`Rules` has one bit of a `u128` for each rule: widen it before you add another rule"
+    RULES.len() <= (u64::BITS + u32::BITS) as usize,
+    "`Rules` has one bit for each rule: widen it before you add another rule"
 );
 
 impl Serialize for RuleName {
@@ -181,20 +181,27 @@ impl Serialize for RuleName {
 /// [`Behaviour`] applies.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
-    /// One bit for each rule that is off, at the rule's position in [`RULES`].
-    off_bits: u128,
+    /// One bit for each rule that is off, at the rule's position in [`RULES`]. Two words, because a `u128` would double the
+    /// size of a value that is copied for every decision.
+    off_low: u64,
+    off_high: u32,
     behaviour: Behaviour,
     is_pipelining: bool,
 }
 
 impl Rules {
     /// All rules on, with pipelining and the latest behaviour.
-    pub const ALL: Self = Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true };
+    pub const ALL: Self =
+        Self { off_low: 0, off_high: 0, behaviour: Behaviour::LATEST, is_pipelining: true };
 
     /// Whether no rule is off, whatever the behaviour.
     #[doc(hidden)]
     pub fn all_hold(self) -> bool {
-        self.off_bits == 0
+        self.off_low | u64::from(self.off_high) == 0
+    }
+
+    fn off_bits(self) -> u128 {
+        u128::from(self.off_high) << u64::BITS | u128::from(self.off_low)
     }
 
     pub fn behaviour(self) -> Behaviour {
@@ -223,20 +230,19 @@ impl Rules {
     }
 
     /// These rules with every one switched on.
-    #[cfg(feature = "sim")]
     pub(crate) fn with_all_on(self) -> Self {
-        Self { off_bits: 0, ..self }
+        Self { off_low: 0, off_high: 0, ..self }
     }
 
     /// Whether the rule is on.
     pub fn is_on(self, rule: RuleName) -> bool {
-        self.off_bits & (1 << rule as u8) == 0
+        self.off_bits() & (1 << rule as u8) == 0
     }
 
     /// The rules that are switched off, in the order of [`RULES`].
     pub fn off(self) -> impl Iterator<Item = RuleName> {
         // Called for every decision while a rule is off, so it does not go through the whole table.
-        let mut remaining_bits = self.off_bits;
+        let mut remaining_bits = self.off_bits();
         std::iter::from_fn(move || {
             // Once no bit is left, the position is 128, which is beyond the table.
             let row = RULES.get(remaining_bits.trailing_zeros() as usize)?;
@@ -252,7 +258,7 @@ impl Rules {
     pub fn judge<V: PartialEq>(self, decide: impl Fn(Self) -> V) -> (V, Option<RuleName>) {
         // Usually all rules are on. Passing a literal 0 instead of `self` lets the compiler drop the tests of single rules.
         if self.all_hold() {
-            return (decide(Self { off_bits: 0, ..self }), None);
+            return (decide(self.with_all_on()), None);
         }
         let verdict = decide(self);
         let rule_off = self.off().find(|rule| decide(self.with(*rule, true)) != verdict);
@@ -261,10 +267,11 @@ impl Rules {
 
     /// These rules with one switched on or off.
     #[must_use]
+    #[expect(clippy::cast_possible_truncation, reason = "each word takes its own bits")]
     pub fn with(self, rule: RuleName, is_on: bool) -> Self {
         let bit = 1 << rule as u8;
-        let off_bits = if is_on { self.off_bits & !bit } else { self.off_bits | bit };
-        Self { off_bits, ..self }
+        let bits = if is_on { self.off_bits() & !bit } else { self.off_bits() | bit };
+        Self { off_low: bits as u64, off_high: (bits >> u64::BITS) as u32, ..self }
     }
 }
 

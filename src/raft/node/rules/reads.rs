@@ -2,6 +2,7 @@
 
 use super::{RuleName, Rules};
 use crate::raft::ids::Index;
+use crate::raft::node::NoLease;
 
 /// What a leader knows about the latest round that a majority has answered. Times are ticks of its own clock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -14,18 +15,19 @@ pub struct LeaseFacts {
     pub has_handed_over: bool,
 }
 
-/// How much of a lease has been used up, in ticks; `None` if there is no lease (`lease-from-sending`,
+/// How much of a lease has been used up, in ticks (`lease-from-sending`,
 /// `transfer-ends-lease`).
-pub fn lease_age(rules: Rules, facts: LeaseFacts) -> Option<u64> {
+pub fn lease_age(rules: Rules, facts: LeaseFacts) -> Result<u64, NoLease> {
     // The successor's vote requests override every promise, and `TimeoutNow` can arrive at any time.
     if facts.has_handed_over && rules.is_on(RuleName::TransferEndsLease) {
-        return None;
+        return Err(NoLease::HandedOver);
     }
-    if rules.is_on(RuleName::LeaseFromSending) {
+    let age = if rules.is_on(RuleName::LeaseFromSending) {
         facts.since_sending
     } else {
         facts.since_arrival.into_iter().chain(facts.since_sending).min()
-    }
+    };
+    age.ok_or(NoLease::RunOut)
 }
 
 /// Whether a promise binds a server (`promise-survives-restart`).

@@ -1,21 +1,19 @@
 //! Sentence fragments for cluster events: messages, links, processes, disks and clients.
 
 use super::{
-    ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, Outcome, Refusal, TransferFailure, UnknownReason,
+    ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, MessageFilter, Outcome, Refusal, Request, Retry,
+    Setting, TransferFailure, UnknownReason,
 };
-use super::{MessageFilter, Request, Retry, Setting};
 use crate::raft::command::{Command, Serial};
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::node::event::words::lease_clause;
 use crate::raft::node::event::words::{
-    Actor, Sentence, Wording, count, nodes, read_proof_clause, sentence,
+    Actor, Sentence, Wording, count, lease_clause, nodes, read_proof_clause, sentence,
 };
 use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{ChangeKind, MemberChange, ReadBasis, ReadProof};
 use crate::raft::text::short;
 use crate::raft::transport::MessageKind;
-use crate::sim::cluster::action::Link;
-use crate::sim::cluster::action::Links;
+use crate::sim::cluster::action::{Link, Links};
 use crate::sim::cluster::member::NORMAL_CLOCK_RATE;
 
 pub(super) use crate::raft::node::event::words::ticks;

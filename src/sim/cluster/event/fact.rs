@@ -5,17 +5,15 @@
 //! ([`super::values`] flattens compound ones). The compiler then requires two match arms: the sentence in
 //! [`Fact::sentence_as`], and the message and entry it refers to in [`Fact::mentions`].
 
-use super::clauses;
 use super::values::as_fields;
 use super::{
     ArmedCrash, Cause, CrashKind, Cut, Damage, Heal, Loss, MessageFilter, MessageSummary, Outcome,
-    Refusal, Request, RequestId, Retry, Setting,
+    Refusal, Request, RequestId, Retry, Setting, clauses,
 };
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::{HardState, LogPosition};
-use crate::raft::node::ReadBasis;
 use crate::raft::node::event::words::{Sentence, Wording, count, nodes, sentence};
-use crate::raft::node::{Event, RuleName, SaveNumber};
+use crate::raft::node::{Event, ReadBasis, RuleName, SaveNumber};
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::action::Links;
 use serde::Serialize;

@@ -92,7 +92,9 @@ impl Fact {
             Self::Held(_) => "it stays in flight until released".into(),
             Self::Released(_) => "those that are due arrive now".into(),
             Self::Losing(_) => "those already in flight are not affected".into(),
-            Self::LatencySet { .. } => "messages already in flight are not affected".into(),
+            Self::LatencySet { .. } => {
+                "this replaces any earlier latency of these links, for new messages".into()
+            }
             Self::ServerStarted => "it does nothing until a leader contacts it".into(),
             _ => return ReasonForm::Own,
         };

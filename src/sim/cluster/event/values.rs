@@ -3,10 +3,9 @@
 use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferFailure};
 use crate::raft::command::Serial;
 use crate::raft::ids::NodeId;
-use crate::raft::node::MemberChange;
-use crate::raft::node::ReadBasis;
 use crate::raft::node::event::ChangeDenial;
 use crate::raft::node::settings::Backtrack;
+use crate::raft::node::{MemberChange, ReadBasis};
 use crate::raft::text::{exact, for_json, hex_unless_text};
 use crate::sim::cluster::action::{Cut, Damage, Heal, Link, Links, MessageFilter, Request};
 use serde::Serializer;
