@@ -313,9 +313,9 @@ fn the_language_and_every_shipped_play_can_be_printed() {
     assert_eq!(play, include_str!("../../assets/plays/figure-8.play"));
 }
 
-/// No simulated server sends an implausible message. The other words appear in the plays on pre-vote, reads, snapshots
+/// No simulated server sends an implausible message. The other words appear in the plays on pre-vote, reads, leases, snapshots
 /// and one rule.
-const WITHOUT_EXAMPLE: [&str; 16] = [
+const WITHOUT_EXAMPLE: [&str; 20] = [
     "round",
     "index",
     "KIND",
@@ -331,6 +331,10 @@ const WITHOUT_EXAMPLE: [&str; 16] = [
     "installed",
     "snapshot-ignored",
     "stranger-ignored",
+    "promise-kept",
+    "read-index-sent",
+    "read-index-refused",
+    "read-index-ignored",
     "repeated",
 ];
 

@@ -193,3 +193,14 @@ fn a_cluster_file_cannot_turn_pipelining_off() {
     let error = granary::follow::ClusterFile::read(text).expect_err("it is refused");
     assert!(error.contains("always pipeline"), "{error}");
 }
+
+#[test]
+fn a_cluster_file_cannot_switch_on_what_only_the_simulator_has() {
+    for setting in ["lease", "followerreads"] {
+        let text = format!(
+            "word 0123456789abcdef\ntick 10\ns1 127.0.0.1:7001\ncluster 1\nset {setting} on\n"
+        );
+        let error = granary::follow::ClusterFile::read(&text).expect_err("it is refused");
+        assert!(error.contains(setting), "{error}");
+    }
+}

@@ -32,6 +32,11 @@ impl Card {
         self.bar().is_some() && frame[last_digit].modifier.contains(Modifier::REVERSED)
     }
 
+    /// Whether its bar is labelled as a lease.
+    pub fn has_lease(&self) -> bool {
+        self.bar().is_some() && self.rows.last().is_some_and(|row| row.contains("lease"))
+    }
+
     /// The number after its bar.
     pub fn ticks(&self) -> Option<u64> {
         self.bar()?;

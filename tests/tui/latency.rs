@@ -36,6 +36,8 @@ fn the_top_line_names_the_slow_links() {
         let top = top_line(&mut after(5, &format!("elect s1; settle; {line}")).sized(120, 30));
         assert!(top.contains(name) && !top.contains("SLOW"), "{line}: {top}");
     }
+    let mut pipelined = pipelined_after(3, "elect s1; settle; latency s2 4");
+    assert!(top_line(&mut pipelined).contains("latency s2 +4"), "{}", pipelined.shown());
     let mut window = after(5, DATA_CENTRES).sized(80, 24);
     assert!(top_line(&mut window).contains("5 of 5 connected latency 12│345 +3"));
     assert!(top_line(window.keys("V")).contains("latency 12│345 +3"));
@@ -51,6 +53,8 @@ fn the_menu_starts_and_ends_the_latency_of_the_selected_server() {
     assert_eq!(latency(&window), 3, "{}", window.shown());
     window.keys("A").sees("end its latency").keys(&choose);
     assert_eq!(latency(&window), 0, "{}", window.shown());
+    window.line("latency s1 5").keys("2 A").sees("end its latency").keys(&choose);
+    assert_eq!(latency(&window), 3, "a second server can be slowed\n{}", window.shown());
 }
 
 #[test]

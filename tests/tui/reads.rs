@@ -37,7 +37,7 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
     assert_has(
         &now(&mut window),
         &[
-            "A read waits until 3 of 5 confirm that s1 still leads. It has 1 confirmation: its own.",
+            "A read waits until 3 of 5 confirm that s1 still leads. s1 has 1 confirmation: its own.",
             "[n] next",
         ],
     );
@@ -48,7 +48,7 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
     window.keys("n").sees("waits: has 0 replies");
     assert_has(
         &projected(&mut window),
-        &["s2, s3, s4 and s5 send s1 a confirmation", "still in term 1"],
+        &["s2, s3, s4 and s5 send s1 a confirmation", "knew of no term after 1"],
     );
     window.keys("n").sees("value 1: as of #2").misses("stale").misses("A read waits");
     assert_has(&projected(&mut window), &["answers the read of x with 1", "so it still led"]);
@@ -180,10 +180,13 @@ fn a_read_by_lease_is_one_step_and_now_says_who_has_the_lease() {
     assert_has(&now(&mut window), &["s1 has a lease, so it answers reads at once."]);
     assert_has(
         &projected(window.line("read x")),
-        &["answers the read of x with 1", "so it holds a lease"],
+        &["answers the read of x with 1", "it holds a lease"],
     );
     window.line("isolate s1; tick 7; read s1 x").misses("has a lease");
-    assert_has(&why(window.keys("1")), &["leases are on, but s1 holds none"]);
+    assert_has(
+        &why(window.keys("1")),
+        &["s1 holds no lease: no majority has answered a round from the last 8 ticks"],
+    );
 }
 
 #[test]

@@ -56,7 +56,8 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
     window
         .keys("x")
         .sees("SIMULATED from tick 22  7 to come")
-        .misses("does not run at the normal rate");
+        .misses("clock falls behind")
+        .misses("clock runs fast");
     window.keys("s s s");
     window.keys("End");
     deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ").misses("SIMULATED");

@@ -5,9 +5,8 @@
 //! trace, oldest first, which `crate::session` supplies.
 
 use crate::raft::ids::NodeId;
-use crate::raft::node::Event;
 use crate::raft::node::event::{CampaignCause, CommitCause, IfJoint, JointStep, StepDown};
-use crate::raft::node::{ReadBasis, ReadProof};
+use crate::raft::node::{Event, ReadBasis, ReadProof};
 use crate::raft::transport::AppendOutcome;
 use crate::sim::cluster::event::{
     Cause, ClusterEvent, Fact, MessageSummary, Outcome, Refusal, UnknownReason,

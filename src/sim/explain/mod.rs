@@ -27,11 +27,10 @@ pub mod why;
 pub(crate) mod wording;
 
 use crate::raft::ids::NodeId;
-use crate::raft::node::Event;
-use crate::raft::node::ReadBasis;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold, StepDown};
 use crate::raft::node::rules::Rule;
+use crate::raft::node::{Event, ReadBasis};
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 

@@ -19,8 +19,7 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::addresses::ADDRESS_BYTES_MAX;
 use crate::raft::log::wire::SnapshotPoint;
-use crate::raft::text::visible;
-use crate::raft::text::{decode, unify_line_ends};
+use crate::raft::text::{decode, unify_line_ends, visible};
 use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_play;

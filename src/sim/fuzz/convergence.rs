@@ -24,10 +24,9 @@ use super::schedule::on_node;
 use super::trial::Trial;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::rng::SeededRng;
-use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{Action, Heal, Links, NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::Setting;
-use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
 
 /// The liveness phase of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -62,7 +61,7 @@ impl Convergence {
             actions.extend(PermanentFault::for_non_voter(non_voter).actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
-        // Without pipelining, a deaf server may call for a forced election, which is a fault of the clock to a lease.
+        // Without pipelining, a deaf server may call for a forced election, which would break a promise.
         let endangers_lease = settings.lease && !view.rules().is_pipelining();
         let allows_deaf = settings.prevote || (settings.checks_quorum() && !endangers_lease);
         actions.extend(draw_faults(view, voters.difference(core), core, allows_deaf, rng));

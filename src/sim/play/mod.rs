@@ -47,8 +47,8 @@ pub mod runner;
 pub mod script;
 #[doc(hidden)]
 pub mod settings;
-#[doc(hidden)]
 pub(crate) mod stale_reads;
+#[doc(hidden)]
 pub mod statement;
 #[doc(hidden)]
 pub mod token;

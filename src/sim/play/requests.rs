@@ -29,7 +29,7 @@ pub struct RequestRecord {
     pub entry: Option<LogPosition>,
     /// The answer and its tick.
     pub outcome: Option<(Outcome, Tick)>,
-    /// For a read, the write that it has to reflect. An answer that does so clears it.
+    /// For a read, the write that it has to reflect. Cleared if the answer reflects it.
     unreflected_write: Option<Arc<NewestWrite>>,
 }
 

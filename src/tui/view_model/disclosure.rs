@@ -152,7 +152,7 @@ impl View<'_> {
         self.playing_as.map(|role_play| role_play.server)
     }
 
-    /// Whether an answer may be called stale. No single server knows that, and it could answer a question.
+    /// Whether an answer may be called stale. No single server knows that, and the mark could give away a lesson's answer.
     pub(crate) fn judges_answers(&self) -> bool {
         self.shows().explanations && self.shows().viewpoint.is_none()
     }

@@ -1,6 +1,5 @@
-//! A leader's lease, as its card and the details show it.
+//! A leader's lease, as its card shows it.
 
-use super::View;
 use super::timers::TimerState;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
@@ -16,21 +15,17 @@ pub(crate) struct LeaseBar {
     pub(crate) state: TimerState,
 }
 
-impl View<'_> {
+impl LeaseBar {
     /// `None` unless leases are on and the server leads.
-    pub(crate) fn lease_bar(&self, node: NodeView<'_>) -> Option<LeaseBar> {
+    pub(crate) fn of(node: NodeView<'_>) -> Option<Self> {
         let raft =
             node.raft().filter(|raft| raft.settings().lease && raft.role() == Role::Leader)?;
         let own_left = raft.lease().map_or(0, |lease| lease.left);
         let own_length = raft.settings().lease_ticks();
         let in_cluster_ticks = node.global_ticks(own_left).zip(node.global_ticks(own_length));
         Some(match in_cluster_ticks.filter(|_| !node.is_paused()) {
-            Some((ticks_left, length)) => {
-                LeaseBar { ticks_left, length, state: TimerState::Running }
-            }
-            None => {
-                LeaseBar { ticks_left: own_left, length: own_length, state: TimerState::Stopped }
-            }
+            Some((ticks_left, length)) => Self { ticks_left, length, state: TimerState::Running },
+            None => Self { ticks_left: own_left, length: own_length, state: TimerState::Stopped },
         })
     }
 }

@@ -255,10 +255,12 @@ fn packet_of(envelope: &Envelope) -> Packet {
 }
 
 fn round_of(message: &Message) -> u64 {
-    match message {
-        Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } => *round,
-        Message::ReadIndexReply { grant: Some(grant), .. } => grant.round.get(),
-        _ => 0,
+    if let Message::RoundHeartbeat { round, .. } | Message::RoundReply { round, .. } = message {
+        *round
+    } else if let Message::ReadIndexReply { grant: Some(grant), .. } = message {
+        grant.round.get()
+    } else {
+        0
     }
 }
 

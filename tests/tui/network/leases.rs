@@ -65,3 +65,36 @@ fn the_menu_reads_at_the_selected_follower_once_followers_may_answer() {
     window.keys("2 A").press_until("Down", |it| it.shown().contains("▌   read a key"));
     window.sees("It asks the leader").keys("Enter").sees("read s2");
 }
+
+#[test]
+fn why_says_what_keeps_a_leader_from_holding_a_lease() {
+    for (line, reason) in [
+        ("hold s1->s2 timeout-now; transfer s1 s2; tick 14", "it has sent TimeoutNow"),
+        ("set election 20..30", "no majority has answered a round for one yet"),
+        ("latency s1 3; tick 40", "a round from the last 8 ticks"),
+    ] {
+        let mut window = after(3, &format!("{LEASE}; {line}")).sized(200, 50);
+        window.sees("no lease").keys("1 w");
+        let answers = format!("{:?}", window.answers());
+        assert!(
+            answers.contains("s1 holds no lease") && answers.contains(reason),
+            "{line}: {answers}"
+        );
+    }
+}
+
+#[test]
+fn n_goes_on_until_the_leader_has_its_first_lease() {
+    for servers in [1, 3, 5] {
+        let mut window = after(servers, "elect s1; settle; submit x=1; settle");
+        window.line("set lease on").sees("no lease").keys("n").sees("s1 has a lease");
+        window.keys("n").sees("Nothing more happens");
+    }
+}
+
+#[test]
+fn the_prompt_names_the_setting_that_a_read_at_a_follower_needs() {
+    let mut window = after(3, "elect s1; settle").sized(120, 30);
+    window.keys(": read space s2 space x").sees("`set followerreads on`").keys("Esc");
+    window.line("set followerreads on").keys(": read space s2 space x").misses("It needs");
+}

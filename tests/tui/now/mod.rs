@@ -213,7 +213,7 @@ fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
         ("set loss 5; crash s2", "lose messages. There is no leader."),
         ("pause s2", "s2 is paused."),
         ("sync s3 off", "s3's disk does not sync."),
-        ("clock s1 2", "s1's clock does not run at the normal rate."),
+        ("clock s1 2", "s1's clock runs fast."),
         ("timeout s4 12", "s4 has a fixed election timeout."),
         ("crash s5 at send 2", "s5 is set to crash."),
         ("set delay 4", "The election timeout leaves little time for a heartbeat and its reply."),

@@ -32,7 +32,7 @@ records! {
     "violation", "An invariant was violated for the first time, by the event of this id: in words, with the rules that \
         were off and the servers whose disks were lost or damaged up to then. `start` is null unless the state that the \
         presets give may be the cause. Then it is `impossible`, or `unchecked` if the search for a run to it gave up. \
-        `lease` is null unless a lease failed. Then it says what was done to the clocks.",
+        `lease` names the clock fault or early election that broke a lease, and is otherwise null.",
     struct ViolationLine {
         line: u64, id: u64, tick: Tick, node: Option<NodeId>, invariant: String, text: String, rules: Vec<String>,
         wiped: NodeSet, rotted: NodeSet,

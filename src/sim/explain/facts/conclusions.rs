@@ -10,7 +10,7 @@ use super::reads::Confirmation;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::event::words::Wording;
-use crate::raft::node::{Role, RuleName, Tally};
+use crate::raft::node::{NoLease, Role, RuleName, Tally};
 use crate::raft::transport::{Envelope, InFlight, MessageKind, MessageNumber};
 use crate::sim::cluster::action::{MessageAction, MessageChoice, Pick};
 use crate::sim::cluster::event::{ClusterEvent, Fact, MessageSummary};
@@ -28,7 +28,7 @@ pub(crate) enum Conclusion {
 }
 
 impl Conclusion {
-    /// The sender of the message that it is about, and the follower that sends or gets that message.
+    /// The message's sender, and the follower concerned. They are the same for a confirmation.
     pub(crate) fn sender_and_follower(&self) -> Option<(NodeId, NodeId)> {
         match self {
             Self::Conflict(conflict) => Some((conflict.leader, conflict.follower)),
@@ -92,6 +92,10 @@ impl Rest {
         let commit = leader.commit_index();
         let is_held_back = last.term < term && view.rules().is_on(RuleName::CommitOwnTermOnly);
         if commit < last.index && !is_held_back {
+            return None;
+        }
+        // The replies to its next heartbeats will change how it answers reads.
+        if leader.raft()?.check_lease() == Err(NoLease::NoRound) {
             return None;
         }
         let mut servers = NodeSet::from_iter([id]);

@@ -13,7 +13,8 @@ pub(crate) enum Disturbance {
     SlowRoundTrip(SlowRoundTrip),
     Paused(NodeId),
     StoppedDisk(NodeId),
-    ClockRate(NodeId),
+    SlowClock(NodeId),
+    FastClock(NodeId),
     ScheduledCrash(NodeId),
     FixedTimeout(NodeId),
     UnreliableNetwork,
@@ -46,7 +47,7 @@ impl SlowRoundTrip {
     /// Returns two play statements that fix the problem: one shortens the round trip, the other lengthens the election
     /// timeout.
     pub(crate) fn remedies(self) -> [String; 2] {
-        let faster = if self.latency > Some(2 * self.delay_max.max(self.sync_ticks)) {
+        let faster = if self.latency.unwrap_or(0) > 2 * self.delay_max.max(self.sync_ticks) {
             "latency off"
         } else if self.delay_max > self.sync_ticks {
             "set delay 1"
@@ -140,14 +141,14 @@ impl Facts<'_> {
     }
 
     /// Returns `None` if a round trip always fits into the election timeout, or if any server has a fixed timeout or a
-    /// changed clock rate. With latency, only the fastest majority counts, and only while an election is needed.
+    /// changed clock rate. Latency counts only towards the fastest majority, and only while an election is needed.
     pub(in crate::sim::explain) fn slow_round_trip(&self) -> Option<SlowRoundTrip> {
         let view = self.view;
         let timeouts @ (shortest, _) = view.setup().node.election_ticks?;
         let delay_max = view.network().delay_max();
         let latency = match self.leader {
             _ if !view.network().has_latency() => None,
-            Some(_) => return None,
+            Some(_) => Some(0),
             None => Some(self.shortest_round_trip()?.latency),
         };
         let round_trip =
@@ -193,7 +194,8 @@ fn disturbance_of(node: NodeView<'_>) -> Option<Disturbance> {
     let candidates = [
         (node.is_paused(), Disturbance::Paused(node.id())),
         (!node.syncs(), Disturbance::StoppedDisk(node.id())),
-        (node.clock_rate() != NORMAL_CLOCK_RATE, Disturbance::ClockRate(node.id())),
+        (node.clock_rate() < NORMAL_CLOCK_RATE, Disturbance::SlowClock(node.id())),
+        (node.clock_rate() > NORMAL_CLOCK_RATE, Disturbance::FastClock(node.id())),
         (node.scheduled_crash().is_some(), Disturbance::ScheduledCrash(node.id())),
         (node.forced_timeout().is_some(), Disturbance::FixedTimeout(node.id())),
     ];

@@ -129,7 +129,7 @@ pub(crate) fn reads_held_by<'a>(
     })
 }
 
-/// A voter's reply, now in flight, that a waiting read lacks.
+/// A reply in flight that a waiting read still needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Confirmation {
     pub(crate) follower: NodeId,

@@ -4,8 +4,7 @@
 //! Topics depend only on the cluster's current state, not on its history.
 
 use super::reach::Reach;
-use crate::raft::ids::RequestId;
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, RequestId, Term};
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Envelope, InFlight, Message, MessageNumber,

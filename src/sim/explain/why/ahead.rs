@@ -8,13 +8,14 @@ use crate::raft::node::event::EventKind;
 use crate::raft::node::event::words::ticks;
 use crate::raft::node::{MemberChange, Role};
 use crate::raft::transport::MessageNumber;
-use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
     Heal, Links, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick,
     Request, RequestTarget,
 };
 use crate::sim::cluster::event::{Fact, RequestId};
-use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::{
+    Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NORMAL_CLOCK_RATE, NodeView,
+};
 use crate::sim::explain::Explanation;
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::wording::{Circumstances, OnCopy, explain_in, is_circumstance};

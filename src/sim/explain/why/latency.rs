@@ -21,7 +21,7 @@ fn round_trip_clause(cx: &AnswerContext<'_>, id: NodeId, round_trip: RoundTrip) 
 pub(super) fn add_round_trip(cx: &AnswerContext<'_>, leader: NodeId, answer: &mut Answer) {
     if let Some(round_trip) = cx.facts.round_trip(leader) {
         let clause = round_trip_clause(cx, leader, round_trip);
-        answer.add_reason(format!("{clause}, and a new write needs at least one"));
+        answer.add_reason(format!("{clause}, so a new write takes at least that long"));
     }
 }
 

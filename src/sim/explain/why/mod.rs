@@ -272,7 +272,11 @@ impl Answer {
 
     /// Appends another answer's reasons and unmet requirements.
     fn include(&mut self, other: Self) {
-        self.reasons.extend(other.reasons);
+        for reason in other.reasons {
+            if !self.reasons.contains(&reason) {
+                self.reasons.push(reason);
+            }
+        }
         self.missing.extend(other.missing);
     }
 

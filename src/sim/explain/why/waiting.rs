@@ -6,8 +6,7 @@ use super::messages::describe_flight;
 use super::outlook::{add_wait_for_leader, describe_no_leader, describe_timer};
 use super::{Answer, AnswerContext, commits, latency};
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::node::event::words::up_to;
-use crate::raft::node::event::words::{count, ticks};
+use crate::raft::node::event::words::{count, ticks, up_to};
 use crate::raft::node::event::{EventKind, ReadHold};
 use crate::raft::node::rules::RuleName;
 use crate::raft::node::{Event, Role};
@@ -16,6 +15,7 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::reads::{IndexStage, reads_held_by};
 use crate::sim::explain::wording::explain_in;
+use crate::sim::explain::wording::reads::missing_lease;
 
 const HELD_MESSAGES_MAX: usize = 4;
 
@@ -46,6 +46,9 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         Role::Leader => {
             explain_leader(cx, node, answer);
             latency::add_round_trip(cx, id, answer);
+            if node.reads().next().is_none() {
+                explain_missing_lease(node, answer);
+            }
         }
         Role::Candidate | Role::PreCandidate => {
             let (rule, text) = describe_candidacy(cx, node, votes);
@@ -283,16 +286,7 @@ fn explain_hold(
         ReadHold::Index { leader } => {
             let text = format!("{request} is waiting at {id} for a read index from {leader}");
             answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
-            match cx.facts.index_stage(leader, request) {
-IndexStage::Asking => answer.add_reason(format!("its request has yet to reach {leader}")),
-IndexStage::Replying => answer.add_reason(format!("{leader}'s reply has yet to reach {id}")),
-IndexStage::Lost => answer.add_reason(format!("no reply will come: a message was lost or {leader} has forgotten the request, and {id} does not ask again")),
-IndexStage::AtLeader(_) => {
-if let Some(leader) = cx.facts.view.node(leader) && let Some(hold) = leader.raft().and_then(|it| it.read_index_hold(request)) {
-explain_hold(cx, leader, request, hold, answer);
-}
-}
-}
+            explain_index_stage(cx, id, leader, request, answer);
             answer.add_missing(format!("a read index from {leader}"));
         }
         ReadHold::Apply { leader, index, applied } => {
@@ -323,11 +317,42 @@ explain_hold(cx, leader, request, hold, answer);
                 "{request} is waiting at {id} {until}: it has {confirmations}, and needs {needed}"
             );
             answer.add_rule_reason(RuleName::ReadsAreCurrent, text);
-            if node.raft().is_some_and(|raft| raft.settings().lease && raft.lease().is_none()) {
-                answer.add_reason(format!("leases are on, but {id} holds none"));
-            }
+            explain_missing_lease(node, answer);
             answer.add_missing(replies.more("reply", "replies"));
         }
+    }
+}
+
+/// Says how far a follower's request for a read index has got.
+fn explain_index_stage(
+    cx: &AnswerContext<'_>,
+    follower: NodeId,
+    leader: NodeId,
+    request: RequestId,
+    answer: &mut Answer,
+) {
+    let reason = match cx.facts.index_stage(leader, request) {
+        IndexStage::Asking => format!("its request has yet to reach {leader}"),
+        IndexStage::Replying => format!("{leader}'s reply has yet to reach {follower}"),
+        IndexStage::Lost => {
+            let cause = format!("a message was lost or {leader} has forgotten the request");
+            format!("no reply will come: {cause}, and {follower} does not ask again")
+        }
+        IndexStage::AtLeader(_) => {
+            if let Some(leader) = cx.facts.view.node(leader)
+                && let Some(hold) = leader.raft().and_then(|it| it.read_index_hold(request))
+            {
+                explain_hold(cx, leader, request, hold, answer);
+            }
+            return;
+        }
+    };
+    answer.add_reason(reason);
+}
+
+fn explain_missing_lease(leader: NodeView<'_>, answer: &mut Answer) {
+    if let Some((rule, reason)) = missing_lease(leader) {
+        answer.add_rule_reason(rule, format!("{} holds no lease: {reason}", leader.id()));
     }
 }
 

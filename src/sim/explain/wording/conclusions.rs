@@ -103,12 +103,11 @@ fn describe_conflict(conflict: &Conflict, followers: NodeSet) -> ConclusionWords
 
 fn describe_confirmation(reply: Confirmation, followers: NodeSet) -> ConclusionWords {
     let Confirmation { leader, term, .. } = reply;
-    let (verb, subject) =
-        if followers.len() == 1 { ("sends", "It was") } else { ("send", "They were") };
+    let (verb, subject) = if followers.len() == 1 { ("sends", "It") } else { ("send", "They") };
     ConclusionWords {
         sentence: format!("{} {verb} {leader} a confirmation for the read", joined(followers)),
         explanation: Some(format!(
-            "{subject} still in term {term} when {leader}'s heartbeat arrived."
+            "{subject} knew of no term after {term} when {leader}'s heartbeat arrived."
         )),
         needs_explanation: false,
     }

@@ -13,7 +13,7 @@ pub(crate) mod disk_write;
 pub(super) mod latency;
 pub(crate) mod names;
 pub(crate) mod processes;
-mod reads;
+pub(crate) mod reads;
 mod refusals;
 pub(crate) mod removed;
 pub(crate) mod situation;
@@ -27,8 +27,7 @@ use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDen
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::join_with;
-use crate::sim::cluster::event::clauses::what_ended_wait;
-use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since};
+use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since, what_ended_wait};
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
 pub(crate) use circumstances::{

@@ -1,7 +1,8 @@
-//! The sentences of the Now pane about reads: what one waits for, or who would answer it by a lease.
+//! Sentences about reads: what one waits for, who would answer it by a lease, and why a leader has none.
 
-use crate::raft::node::Tally;
-use crate::raft::node::event::words::count;
+use crate::raft::node::event::words::{count, ticks};
+use crate::raft::node::{NoLease, RuleName, Tally};
+use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::facts::reads::{IndexStage, LeaderWait, ReadWait};
 use crate::sim::explain::facts::situation::{LeaderNews, Situation};
@@ -41,8 +42,11 @@ fn describe_wait(wait: ReadWait) -> Vec<String> {
     match wait {
         ReadWait::AtLeader(LeaderWait::OwnTerm { leader, needs_write }) => vec![
             format!("A read waits until {leader} commits an entry from its own term."),
-            if needs_write { "That takes a new write." } else { "Until then, it may be behind." }
-                .to_owned(),
+            if needs_write {
+                "That takes a new write.".to_owned()
+            } else {
+                format!("Until then, {leader} may be behind.")
+            },
         ],
         ReadWait::AtLeader(LeaderWait::Round(replies)) => {
             let leader = replies.server();
@@ -54,7 +58,7 @@ fn describe_wait(wait: ReadWait) -> Vec<String> {
                     "A read waits until {} confirm that {leader} still leads.",
                     majority(replies)
                 ),
-                format!("It has {confirmations}{own}."),
+                format!("{leader} has {confirmations}{own}."),
             ]
         }
         ReadWait::Index { follower, leader, stage } => vec![
@@ -82,4 +86,29 @@ fn majority(replies: Tally) -> String {
         return "both majorities".to_owned();
     }
     format!("{} of {}", replies.needed(), replies.voters().len())
+}
+
+/// Why a leader holds no lease, with the rule that decides it. `None` if it holds one, or leases are off.
+pub(crate) fn missing_lease(leader: NodeView<'_>) -> Option<(RuleName, String)> {
+    let raft = leader.raft()?;
+    Some(match raft.check_lease().err()? {
+        NoLease::NotApplicable => return None,
+        NoLease::HandedOver => {
+            (RuleName::TransferEndsLease, "it has sent TimeoutNow in this term".to_owned())
+        }
+        NoLease::NoOwnCommit => (
+            RuleName::ReadsAfterOwnCommit,
+            "it has not committed an entry from its own term".to_owned(),
+        ),
+        NoLease::NoRound => {
+            (RuleName::LeaseFromSending, "no majority has answered a round for one yet".to_owned())
+        }
+        NoLease::RunOut => {
+            let length = ticks(raft.settings().lease_ticks());
+            (
+                RuleName::LeaseFromSending,
+                format!("no majority has answered a round from the last {length} of its clock"),
+            )
+        }
+    })
 }

@@ -425,7 +425,8 @@ fn describe_disturbed(
         Disturbance::SlowRoundTrip(round_trip) => format!("A {round_trip}."),
         Disturbance::Paused(id) => format!("{id} is paused."),
         Disturbance::StoppedDisk(id) => format!("{id}'s disk does not sync."),
-        Disturbance::ClockRate(id) => format!("{id}'s clock does not run at the normal rate."),
+        Disturbance::SlowClock(id) => format!("{id}'s clock falls behind."),
+        Disturbance::FastClock(id) => format!("{id}'s clock runs fast."),
         Disturbance::ScheduledCrash(id) => format!("{id} is set to crash."),
         Disturbance::FixedTimeout(id) => format!("{id} has a fixed election timeout."),
         Disturbance::UnreliableNetwork => describe_one_way_fault(context)

@@ -6,13 +6,12 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::MessageKind;
-use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
     Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use crate::sim::cluster::event::{ArmedCrash, Setting};
-use crate::sim::cluster::{Cluster, Setup};
+use crate::sim::cluster::{Cluster, NORMAL_CLOCK_RATE, Setup};
 use crate::sim::fuzz::faults::FaultKind;
 use crate::sim::fuzz::options::FUZZED_NODES_MAX;
 use crate::sim::fuzz::shapes;

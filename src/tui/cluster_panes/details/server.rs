@@ -5,11 +5,12 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::progress::Progress;
-use crate::raft::node::{ElectionTimer, Role};
+use crate::raft::node::{ElectionTimer, RaftNode, Role};
 use crate::sim::cluster::event::ArmedCrash;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::reach::Direction;
 use crate::sim::explain::facts::server_status::{MemberStatus, TimerStatus};
+use crate::sim::explain::wording::reads::missing_lease;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, lines};
 use crate::tui::view_model::{ServerStatus, View, words};
@@ -314,7 +315,7 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if let Some(silent_ticks) = node.ticks_since_heartbeat() {
         let interval = view.cluster.setup().node.heartbeat_ticks;
         let elapsed = format!("{}/{interval}", silent_ticks.min(interval));
-        let since = if view.cluster.rules().is_pipelining() || view.cluster.setup().node.lease {
+        let since = if node.raft().is_some_and(RaftNode::has_one_heartbeat_timer) {
             " since the last one"
         } else {
             ", the longest since an append"
@@ -348,8 +349,8 @@ fn add_lease_or_promise(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) 
             elapsed,
             format!("{}, from round {}", left(lease.left), lease.round),
         );
-    } else if raft.role() == Role::Leader {
-        sheet.fact("lease", "none");
+    } else if let Some((_, reason)) = missing_lease(node) {
+        sheet.fact("lease", "none").text(reason);
     } else if let Some(promise) = raft.promise() {
         let length = raft.settings().election_ticks_min();
         sheet.fact_with("promise", format!("{}/{length}", promise.ago), left(length - promise.ago));

@@ -6,6 +6,7 @@ use crate::raft::log::Entry;
 use crate::raft::node::event::words::joined;
 use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::role;
+use crate::tui::view_model::lease::LeaseBar;
 use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
 use crate::tui::view_model::{View, shorten, words};
 
@@ -82,7 +83,7 @@ fn role_lines(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
     }
     lines.extend(role::shown_vote(view, node).map(|vote| format!("voted for {vote}")));
     lines.extend(view.timers().timer(node.id()).map(|it| format!("timer {}", it.ticks_left)));
-    let lease = view.lease_bar(node).filter(|lease| lease.ticks_left > 0);
+    let lease = LeaseBar::of(node).filter(|lease| lease.ticks_left > 0);
     lines.extend(lease.map(|lease| format!("lease {}", lease.ticks_left)));
     lines
 }

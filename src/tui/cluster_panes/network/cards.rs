@@ -254,7 +254,7 @@ impl<'v, 'a> Card<'v, 'a> {
                     }
                 }
                 self.draw_timer(timer, &[], &mut pen);
-            } else if let Some(lease) = self.view.lease_bar(self.node).filter(|_| row == last_row) {
+            } else if let Some(lease) = LeaseBar::of(self.node).filter(|_| row == last_row) {
                 self.draw_lease(lease, &mut pen);
             } else if let Some((wordings, style)) = lines.next() {
                 pen.text(&words::first_that_fits(wordings, pen.room()), style);
@@ -305,8 +305,8 @@ impl<'v, 'a> Card<'v, 'a> {
 
     /// Whether the term gets its own row: on the largest card, or if there is no bar.
     fn has_term_row(&self) -> bool {
-        let has_bar = self.view.timers().timer(self.node.id()).is_some()
-            || self.view.lease_bar(self.node).is_some();
+        let has_bar =
+            self.view.timers().timer(self.node.id()).is_some() || LeaseBar::of(self.node).is_some();
         self.area.height > 4 || !has_bar
     }
 
@@ -418,7 +418,7 @@ impl<'v, 'a> Card<'v, 'a> {
         let room = pen.room();
         let number_width = digits(scale).min(TICKS_WIDTH_MAX);
         let after_bar = 1 + number_width + self.right_margin();
-        // Without its label, the bar would be taken for an election timer. So the number goes first.
+        // Without its label, the bar would be taken for an election timer. So the number is dropped first.
         let has_number = room >= LEASE_WIDTH_MIN + after_bar;
         let label = if room > LEASE_WIDTH_MIN + after_bar { "lease " } else { "lease" };
         pen.text(label, self.body_style);

@@ -2,8 +2,7 @@
 //! labels on a coloured background. Routine heartbeats and their replies are dots, so that they do not draw attention.
 
 use crate::raft::ids::{Index, Term, Tick};
-use crate::raft::transport::ReadGrant;
-use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
+use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind, ReadGrant};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::facts::topics::Topic;
 use crate::tui::toolkit::pen::columns;

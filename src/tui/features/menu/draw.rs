@@ -247,22 +247,20 @@ impl MenuBuilder<'_> {
 
     fn add_latency_row(&mut self, id: NodeId) {
         let cluster = self.view.cluster;
-        let (ticks, name, about) = if cluster.network().ends_of_slow_links().contains(id) {
-            (0, "end its latency", "New messages to and from it take no extra ticks.")
-        } else {
-            (
-                EXAMPLE_TICKS,
-                "slow its links",
-                "New messages to and from it take longer, but they all arrive.",
-            )
-        };
-        let action = Action::Network(NetworkAction::Latency(Links::Of(id), ticks));
-        self.add_action(
-            action,
-            name,
-            about,
-            obstacle_if(cluster.node_count() == 1, "it has no links"),
-        );
+        let network = cluster.network();
+        let is_slow = |other| network.latency(id, other) + network.latency(other, id) > 0;
+        let others = || cluster.nodes().map(NodeView::id).filter(|other| *other != id);
+        let latency = |ticks| Action::Network(NetworkAction::Latency(Links::Of(id), ticks));
+        let is_alone = others().next().is_none();
+        if is_alone || !others().all(is_slow) {
+            let about = "New messages to and from it take longer, but they all arrive.";
+            let obstacle = obstacle_if(is_alone, "it has no links");
+            self.add_action(latency(EXAMPLE_TICKS), "slow its links", about, obstacle);
+        }
+        if others().any(is_slow) {
+            let about = "New messages to and from it take no extra ticks.";
+            self.add_action(latency(0), "end its latency", about, None);
+        }
     }
 
     /// Adds the transfer of leadership to a server or, if it leads, from it to the best successor.

@@ -143,7 +143,8 @@ fn describe_command(app: &App, command: &Command) -> String {
 fn describe_statement(app: &App, statement: &Statement) -> String {
     match statement.what.action() {
         Some(Action::Submit(target, request)) => {
-            format!("{}: {}", describe_target(app, *target), describe_request(request))
+            let tip = follower_read_tip(app, *target, request);
+            format!("{}: {}{tip}", describe_target(app, *target), describe_request(request))
         }
         Some(Action::Network(NetworkAction::Partition(named))) => {
             let groups = groups::with_remainder(named, app.simulation.view().node_count() as u64);
@@ -203,6 +204,22 @@ fn describe_target(app: &App, target: RequestTarget) -> String {
         None => "which is down",
     };
     format!("sends to {server}, {role}")
+}
+
+/// Names the setting without which a follower refuses this read. Empty for any other request.
+fn follower_read_tip(app: &App, target: RequestTarget, request: &Request) -> &'static str {
+    let view = app.simulation.view();
+    let (RequestTarget::Node(server), Request::Read { .. }) = (target, request) else {
+        return "";
+    };
+    let role =
+        view.node(server).and_then(NodeView::role).filter(|_| app.view().playing_as.is_none());
+    let follows = matches!(role, Some(Role::Follower | Role::Learner));
+    if follows && !view.setup().node.follower_reads {
+        ". It needs `set followerreads on`"
+    } else {
+        ""
+    }
 }
 
 fn describe_request(request: &Request) -> String {

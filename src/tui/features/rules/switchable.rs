@@ -37,11 +37,11 @@ pub(super) const FEATURES: &[Feature] = &[
         setting: |it| Setting::CheckQuorum(it.checkquorum), rules: &[RuleName::QuorumKeepsLeading, RuleName::LeaderStickiness],
     },
     Feature {
-        word: "lease", name: "leases", brief: "Leases", source: "diss. 6.4.1", play: "rules/lease-from-sending",
+        word: "lease", name: "leases", brief: "Leases", source: "diss. 6.4.1", play: "lessons/leases",
         setting: |it| Setting::Lease(it.lease), rules: &[RuleName::LeaseFromSending, RuleName::PromiseSurvivesRestart, RuleName::TransferEndsLease],
     },
     Feature {
-        word: "followerreads", name: "follower reads", brief: "Reads at followers", source: "diss. 6.4", play: "rules/follower-applies-first",
+        word: "followerreads", name: "follower reads", brief: "Reads at followers", source: "diss. 6.4", play: "follower-read",
         setting: |it| Setting::FollowerReads(it.follower_reads), rules: &[RuleName::FollowerAppliesFirst],
     },
     Feature {

@@ -8,9 +8,8 @@ use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::SIZE_MIN;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::latency;
 use crate::tui::view_model::words::{self, split_in_short, stale_badge};
-use crate::tui::view_model::{ServerStatus, View};
+use crate::tui::view_model::{ServerStatus, View, latency};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -52,8 +51,10 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
     let mut mode = what_if_field(view, area.width);
-    // The state of server processes matters more than the mode.
-    let has_room_for_mode = area.width >= WIDTH_WITH_NAME || process_status(view).is_empty();
+    // The state of server processes, and the latency, matter more than the mode.
+    let has_latency = view.cluster.network().has_latency();
+    let has_room_for_mode =
+        area.width >= WIDTH_WITH_NAME || (process_status(view).is_empty() && !has_latency);
     if let Some(name) = mode_name(view, area.width).filter(|_| has_room_for_mode) {
         mode.spans.insert(0, Span::styled(format!("  {name}"), theme.loud().bold()));
     }

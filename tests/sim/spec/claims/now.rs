@@ -316,10 +316,8 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("sN is paused", |m, n| m.s(n[0]).paused),
     ("sN's disk does not sync", |m, n| m.s(n[0]).disk.stopped),
-    ("sN's clock does not run at the normal rate", |m, n| {
-        let rate = |view: ClusterView<'_>, id| view.node(NodeId(id)).map(NodeView::clock_rate);
-        rate(m.run.view(), n[0]) != rate(Run::new(Setup::default()).view(), 1)
-    }),
+    ("sN's clock falls behind", |m, n| compare_clock(m, n[0]).is_lt()),
+    ("sN's clock runs fast", |m, n| compare_clock(m, n[0]).is_gt()),
     ("sN is set to crash", |m, n| m.s(n[0]).armed.is_some()),
     ("sN has a fixed election timeout", |m, n| m.s(n[0]).forced_timeout.is_some()),
     ("The network may hold back or lose messages", |m, _| {
@@ -1008,4 +1006,10 @@ pub fn check(
         }
     }
     if truth.follows { moment.offers(keys, coverage) } else { Ok(()) }
+}
+
+/// How a server's clock rate compares with the normal one.
+fn compare_clock(m: &Moment<'_>, id: u64) -> std::cmp::Ordering {
+    let rate = |view: ClusterView<'_>, id| view.node(NodeId(id)).map(NodeView::clock_rate);
+    rate(m.run.view(), id).cmp(&rate(Run::new(Setup::default()).view(), 1))
 }

@@ -1,6 +1,7 @@
 //! What the picture claims without words, read from drawn panes: terms and check marks, what is committed, snapshots, the number of
 //! keys, and the election timers.
 
+use super::super::leases;
 use super::super::state::{Server, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::{WIDTH, drawn, fold_over, index_over, numbers, plain_app};
@@ -168,13 +169,22 @@ impl<'a> Judge<'a> {
         Ok(Some(ticks))
     }
 
-    /// A card has a bar exactly while its server has a timer, and of two bars the one with more ticks is never shorter.
+    /// A card has a bar exactly while its server has a timer or a lease, and of two timers the one with more ticks is never shorter.
     fn bars(&mut self, network: &Buffer, ticks_left: &BTreeMap<u64, u64>) -> Verdict {
         let servers = &self.truth.spec.servers;
         let cards = cards_in(&rows_of(network), servers.len()).ok_or("a server has no card")?;
         let mut lengths = Vec::new();
         for (s, card) in servers.values().zip(cards) {
-            demand!(card.bar().is_some() == s.timer.is_some(), "the bar of s{}", s.id);
+            if self.truth.rules.all_hold() {
+                let left = leases::lease(s).map(|lease| leases::length(s) - lease.age);
+                demand!(card.has_lease() == left.is_some(), "the lease of s{}", s.id);
+                let is_in_step =
+                    self.run.view().node(NodeId(s.id)).is_some_and(|it| it.clock_rate() == 1000);
+                let number = card.ticks().filter(|_| card.has_lease() && is_in_step);
+                demand!(number.is_none() || number == left, "s{}'s lease says {number:?}", s.id);
+            }
+            let has_timer_bar = card.bar().is_some() && !card.has_lease();
+            demand!(has_timer_bar == s.timer.is_some(), "the bar of s{}", s.id);
             let (Some(&ticks), Some((halves, _))) = (ticks_left.get(&s.id), card.bar()) else {
                 continue;
             };

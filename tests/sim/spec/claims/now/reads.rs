@@ -15,7 +15,7 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
         let s = m.s(n[n.len() - 1]);
         s.memory.last_term() < s.term()
     }),
-    ("Until then, it may be behind", |m, n| {
+    ("Until then, sN may be behind", |m, n| {
         let s = m.s(n[n.len() - 1]);
         s.memory.last_term() == s.term()
     }),
@@ -23,8 +23,8 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
         let s = m.s(n[n.len() - 1]);
         is_majority_of(m, n) && own_read(s).is_some_and(|read| lacks_confirmations(s, read))
     }),
-    ("It has N confirmation: its own", |m, n| confirmers(m, n) == [n[n.len() - 2]]),
-    ("It has N confirmations", |m, n| confirmers(m, n).len() as u64 == n[n.len() - 1]),
+    ("sN has N confirmation: its own", |m, n| confirmers(m, n) == [n[n.len() - 2]]),
+    ("sN has N confirmations", |m, n| confirmers(m, n).len() as u64 == n[n.len() - 1]),
     ("A read at sN waits for sN's read index", |m, n| {
         let [.., follower, leader] = *n else { return false };
         newest_read(m.s(follower))
@@ -79,7 +79,7 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
 
 /// Sentences about a leader that is no longer a voter, or whose joint configuration the Members pane does not show.
 pub(super) const RARE_SENTENCES: &[(&str, Judge)] = &[
-    ("It has N confirmation", |m, n| {
+    ("sN has N confirmation", |m, n| {
         let confirmers = confirmers(m, n);
         confirmers.len() == 1 && confirmers != [n[n.len() - 2]]
     }),
