@@ -152,8 +152,8 @@ impl RaftNode {
             digest.write(promise.ago);
             digest.nodes(promise.leader);
         }
-        for read in follower_reads {
-            read.digest(digest);
+        if let Some(reads) = follower_reads {
+            reads.digest(digest);
         }
         // While clocks run, these features may be switched on.
         if settings.prevote || settings.checks_quorum() || digest.clocks_run() {

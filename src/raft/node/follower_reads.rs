@@ -9,15 +9,35 @@ use super::effects::Effects;
 use super::event::{Event, ReadHold, ReadIndexDenial};
 use super::raft_node::{RaftNode, WaitsFor};
 use super::read::{Asker, ReadBasis, ReadProof};
-use super::role::RoleState;
-use super::rules::{RuleName, reads};
+use super::role::{Role, RoleState};
+use super::rules::{RuleName, Rules, reads};
 use crate::raft::ids::{Index, NodeId, NodeSet, RequestId, Term};
 use crate::raft::transport::{Message, ReadGrant};
+use std::collections::BTreeMap;
 
-/// A read that waits at a follower.
+/// The reads that wait at a follower; never empty.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct FollowerReads {
+    waiting: BTreeMap<RequestId, FollowerRead>,
+    /// The node's state when all reads were last examined. Until it changes or a tick passes, only a reply can end one, so
+    /// a message costs the same however many reads wait.
+    examined_in: Option<Examination>,
+    /// The reads that have got their reply since then.
+    replied: Vec<RequestId>,
+}
+
+/// Everything about the node that [`RaftNode::end_of`] depends on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct FollowerRead {
-    request: RequestId,
+struct Examination {
+    role: Role,
+    term: Term,
+    applied: Index,
+    rules: Rules,
+    ticks_max: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct FollowerRead {
     /// The server that was asked for the read index.
     leader: NodeId,
     term: Term,
@@ -46,11 +66,35 @@ pub enum ReadEnd {
     TimedOut,
 }
 
-impl FollowerRead {
+impl FollowerReads {
     pub(super) fn digest(&self, digest: &mut Digest) {
-        let Self { request, leader, term, age, reply } = self;
-        digest.write((request, term, digest.clocks_run().then_some(age), reply));
-        digest.nodes([*leader]);
+        let Self { waiting, examined_in: _, replied: _ } = self;
+        for (request, FollowerRead { leader, term, age, reply }) in waiting {
+            digest.write((request, term, digest.clocks_run().then_some(age), reply));
+            digest.nodes([*leader]);
+        }
+    }
+
+    /// Stores a reply, and returns its read; `None` if no read waits for it.
+    fn record_reply(
+        &mut self,
+        from: NodeId,
+        request: RequestId,
+        grant: Option<ReadGrant>,
+    ) -> Option<FollowerRead> {
+        let read = self
+            .waiting
+            .get_mut(&request)
+            .filter(|read| (read.leader, read.reply) == (from, Reply::Awaited))?;
+        read.reply = grant.map_or(Reply::Refused, Reply::Granted);
+        self.replied.push(request);
+        Some(*read)
+    }
+
+    /// One tick of the follower's clock.
+    pub(super) fn tick(&mut self) {
+        self.waiting.values_mut().for_each(|read| read.age += 1);
+        self.examined_in = None;
     }
 }
 
@@ -63,8 +107,8 @@ impl RaftNode {
             return false;
         };
         let term = self.hard_state.term;
-        let read = FollowerRead { request, leader, term, age: 0, reply: Reply::Awaited };
-        self.follower_reads.push(read);
+        let read = FollowerRead { leader, term, age: 0, reply: Reply::Awaited };
+        self.follower_reads.get_or_insert_default().waiting.insert(request, read);
         effects.emit(Event::ReadWaits { why: ReadHold::Index { leader } });
         self.send(leader, Message::ReadIndex { request }, WaitsFor::TermAndVote, effects);
         self.finish(effects);
@@ -73,21 +117,36 @@ impl RaftNode {
 
     /// Removes the reads at this follower that have ended. Call it after each input, once the committed entries are applied.
     pub fn take_ended_reads(&mut self) -> Vec<(RequestId, ReadEnd)> {
-        let mut waiting = std::mem::take(&mut self.follower_reads);
+        let Some(mut reads) = self.follower_reads.take() else {
+            return Vec::new();
+        };
+        let now = Examination {
+            role: self.state.role(),
+            term: self.hard_state.term,
+            applied: self.applied_index,
+            rules: self.rules,
+            ticks_max: self.settings.election_ticks_max(),
+        };
+        let mut requests = std::mem::take(&mut reads.replied);
+        if reads.examined_in.replace(now) != Some(now) {
+            requests = reads.waiting.keys().copied().collect();
+        }
         let mut ended = Vec::new();
-        waiting.retain(|read| {
-            let end = self.end_of(read);
-            ended.extend(end.map(|end| (read.request, end)));
-            end.is_none()
-        });
-        self.follower_reads = waiting;
+        for request in requests {
+            if let Some(end) = reads.waiting.get(&request).and_then(|read| self.end_of(read)) {
+                reads.waiting.remove(&request);
+                ended.push((request, end));
+            }
+        }
+        self.follower_reads = (!reads.waiting.is_empty()).then_some(reads);
         ended
     }
 
     /// Whether [`Self::take_ended_reads`] has anything to return.
     #[cfg(feature = "sim")]
     pub(crate) fn has_ended_read(&self) -> bool {
-        self.follower_reads.iter().any(|read| self.end_of(read).is_some())
+        let mut reads = self.follower_reads.iter().flat_map(|reads| reads.waiting.values());
+        reads.any(|read| self.end_of(read).is_some())
     }
 
     fn end_of(&self, read: &FollowerRead) -> Option<ReadEnd> {
@@ -115,20 +174,13 @@ impl RaftNode {
 
     /// What a read at this follower is waiting for; `None` if there is no such read.
     pub fn follower_read_hold(&self, request: RequestId) -> Option<ReadHold> {
-        let read = self.follower_reads.iter().find(|read| read.request == request)?;
+        let read = self.follower_reads.as_ref()?.waiting.get(&request)?;
         Some(match read.reply {
             Reply::Granted(ReadGrant { index, .. }) => {
                 ReadHold::Apply { leader: read.leader, index, applied: self.applied_index }
             }
             Reply::Awaited | Reply::Refused => ReadHold::Index { leader: read.leader },
         })
-    }
-
-    #[inline(always)]
-    pub(super) fn tick_follower_reads(&mut self) {
-        for read in &mut self.follower_reads {
-            read.age += 1;
-        }
     }
 
     /// Handles a follower's request for a read index in the current term.
@@ -181,7 +233,7 @@ impl RaftNode {
         self.send(server, reply, WaitsFor::TermAndVote, effects);
     }
 
-    /// Handles the reply to a request for a read index. The request's id identifies it, whatever its term.
+    /// Handles the reply to a request for a read index.
     pub(super) fn on_read_index_reply(
         &mut self,
         from: NodeId,
@@ -189,15 +241,13 @@ impl RaftNode {
         grant: Option<ReadGrant>,
         effects: &mut Effects,
     ) {
-        let is_awaited = |read: &FollowerRead| {
-            (read.request, read.leader, read.reply) == (request, from, Reply::Awaited)
-        };
-        let Some(position) = self.follower_reads.iter().position(is_awaited) else {
+        let Some(read) =
+            self.follower_reads.as_mut().and_then(|reads| reads.record_reply(from, request, grant))
+        else {
             effects.emit(Event::ReadIndexIgnored { from, request });
             return;
         };
-        self.follower_reads[position].reply = grant.map_or(Reply::Refused, Reply::Granted);
-        if self.end_of(&self.follower_reads[position]).is_none()
+        if self.end_of(&read).is_none()
             && let Some(why) = self.follower_read_hold(request)
         {
             effects.emit(Event::ReadWaits { why });

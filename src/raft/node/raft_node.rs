@@ -17,7 +17,7 @@
 use super::behaviour::Correction;
 use super::effects::{Effects, Outgoing, SaveNumber, SendAfter};
 use super::event::{CampaignCause, ChangeDenial, Event, StepDown};
-use super::follower_reads::FollowerRead;
+use super::follower_reads::FollowerReads;
 use super::membership::Membership;
 use super::promise::Promise;
 use super::recent_peers::RecentPeers;
@@ -66,8 +66,7 @@ pub struct RaftNode {
     pub(super) forced_timeout: Option<u64>,
     pub(super) recent_peers: RecentPeers,
     pub(super) promise: Option<Promise>,
-    /// The reads that wait at this follower, oldest first.
-    pub(super) follower_reads: Vec<FollowerRead>,
+    pub(super) follower_reads: Option<Box<FollowerReads>>,
     pub(super) saves: Saves,
 }
 
@@ -152,7 +151,7 @@ impl RaftNode {
             forced_timeout,
             recent_peers: RecentPeers::default(),
             promise: None,
-            follower_reads: Vec::new(),
+            follower_reads: None,
             saves,
         };
         node.reset_timer(rng);
@@ -175,7 +174,7 @@ impl RaftNode {
             RoleState::Candidate(candidacy) if candidacy.will_ask(self.rules) => false,
             _ => self.timer.is_none_or(|timer| timer.left > 1),
         };
-        if !is_nothing_due || self.had_rule_off || !self.follower_reads.is_empty() {
+        if !is_nothing_due || self.had_rule_off || self.follower_reads.is_some() {
             return false;
         }
         self.count_tick();
@@ -204,7 +203,9 @@ impl RaftNode {
     /// One tick of the node's own clock.
     pub fn tick(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
         self.count_tick();
-        self.tick_follower_reads();
+        if let Some(reads) = &mut self.follower_reads {
+            reads.tick();
+        }
         if self.is_leading() {
             self.tick_leader(rng, effects);
         } else if let Some(timer) = self.timer

@@ -190,7 +190,7 @@ impl Server {
             return Ok(());
         }
         match self.start_read(request, effects) {
-            Ok(()) => self.reads.push((request, Arc::clone(key))),
+            Ok(()) => self.reads.push_back((request, Arc::clone(key))),
             Err(refusal) => host.answer(request, Outcome::Refused(refusal), None),
         }
         self.carry_out(effects, host)
@@ -222,19 +222,18 @@ impl Server {
         for (request, end) in self.node.take_ended_reads() {
             self.answer_follower_read(request, end, host);
         }
-        while !self.reads.is_empty()
-            && let Some(proof) = self.node.take_read_proof()
+        while let Some(proof) = self.node.take_read_proof()
+            && let Some((request, key)) = self.reads.pop_front()
         {
-            let (request, key) = self.reads.remove(0);
             host.answer(request, self.peek(&key, Some(proof)), None);
         }
     }
 
     fn answer_follower_read(&mut self, request: RequestId, end: ReadEnd, host: &mut impl Host) {
-        let Some(position) = self.reads.iter().position(|(waiting, _)| *waiting == request) else {
+        let position = self.reads.iter().position(|(waiting, _)| *waiting == request);
+        let Some((_, key)) = position.and_then(|position| self.reads.remove(position)) else {
             return;
         };
-        let (_, key) = self.reads.remove(position);
         let (outcome, rule_off) = match end {
             ReadEnd::Proved(proof, rule_off) => (self.peek(&key, Some(proof)), rule_off),
             ReadEnd::Refused(leader) => {

@@ -43,7 +43,7 @@ pub struct Server {
     /// Pending leadership transfers, with their targets.
     pub(super) transfers: Vec<(RequestId, NodeId)>,
     /// Reads that are waiting for confirmation, oldest first, with their keys.
-    pub(super) reads: Vec<(RequestId, Arc<[u8]>)>,
+    pub(super) reads: VecDeque<(RequestId, Arc<[u8]>)>,
     /// Messages that wait for the disk, first in, first out.
     outbox: VecDeque<Outgoing>,
     last_synced: SaveNumber,
@@ -78,7 +78,7 @@ impl Server {
             store,
             waiting: VecDeque::new(),
             transfers: Vec::new(),
-            reads: Vec::new(),
+            reads: VecDeque::new(),
             outbox: VecDeque::new(),
             last_synced: SaveNumber::default(),
             payload_buffer: Vec::new(),

@@ -71,7 +71,10 @@ fn why_says_what_keeps_a_leader_from_holding_a_lease() {
     for (line, reason) in [
         ("hold s1->s2 timeout-now; transfer s1 s2; tick 14", "it has sent TimeoutNow"),
         ("set election 20..30", "no majority has answered a round for one yet"),
-        ("latency s1 1; tick 6; latency s1 2; tick 6; latency s1 3; tick 30", "a round from the last 8 ticks"),
+        (
+            "latency s1 1; tick 6; latency s1 2; tick 6; latency s1 3; tick 30",
+            "a round from the last 8 ticks",
+        ),
     ] {
         let mut window = after(3, &format!("{LEASE}; {line}")).sized(200, 50);
         window.sees("no lease").keys("1 w");
