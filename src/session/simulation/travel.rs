@@ -117,7 +117,7 @@ impl Simulation {
         self.history.set_bytes_max(bytes);
     }
 
-    /// Stops all work if the run has reached its memory limit. Then raises the limit by an eighth, so that the user can
+    /// Stops all work if the run has reached its memory limit. Then allows an eighth of it more, so that the user can
     /// continue and is warned again later.
     #[doc(hidden)]
     pub fn stop_if_full(&mut self) -> Option<MemoryFull> {
@@ -126,7 +126,8 @@ impl Simulation {
         }
         self.stop();
         let bytes_max = self.history.bytes_max();
-        self.history.set_bytes_max(bytes_max + bytes_max / 8);
+        // One keyframe can go well beyond the limit.
+        self.history.set_bytes_max(self.history.bytes().max(bytes_max) + bytes_max / 8);
         Some(MemoryFull { bytes: bytes_max })
     }
 
