@@ -146,17 +146,19 @@ impl Facts<'_> {
         let view = self.view;
         let timeouts @ (shortest, _) = view.setup().node.election_ticks?;
         let delay_max = view.network().delay_max();
-        let latency = match self.leader {
-            _ if !view.network().has_latency() => None,
-            Some(_) => Some(0),
-            None => Some(self.shortest_round_trip()?.latency),
+        let latency = if view.network().has_latency() {
+            Some(self.shortest_round_trip()?.latency)
+        } else {
+            None
         };
         let round_trip =
             SlowRoundTrip { delay_max, sync_ticks: view.sync_ticks(), latency, timeouts };
         let follows_setting = |node: NodeView<'_>| {
             node.forced_timeout().is_none() && node.clock_rate() == NORMAL_CLOCK_RATE
         };
-        let is_slow = round_trip.ticks() > shortest && view.nodes().all(follows_setting);
+        let relevant =
+            SlowRoundTrip { latency: latency.filter(|_| self.leader.is_none()), ..round_trip };
+        let is_slow = relevant.ticks() > shortest && view.nodes().all(follows_setting);
         if is_slow { Some(round_trip) } else { None }
     }
 
