@@ -361,7 +361,8 @@ fn to_messages(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
 }
 
 fn traffic(one: NodeId, other: NodeId, rng: &mut SeededRng) -> MessageFilter {
-    let kind = MessageKind::ALL[random_index(rng, MessageKind::ALL.len())].0;
+    // Most runs send no messages about a read index, so a filter for those would be wasted.
+    let kind = MessageKind::ALL[random_index(rng, MessageKind::ReadIndex as usize)].0;
     MessageFilter {
         link: Link { from: rng.percent(40).then_some(one), to: rng.percent(40).then_some(other) },
         kind: rng.percent(60).then_some(kind),

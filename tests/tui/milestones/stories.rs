@@ -66,12 +66,13 @@ fn reads_refusals_snapshots_marks_and_notes_are_milestones() {
     let expected = [
         "s2 refuses a=b",
         "read a",
+        "a confirmation for the read",
         "answers the read of a",
         "takes a snapshot",
         "called lunch",
         "Any questions?",
     ];
-    assert_tells(&captions(&mut replay_of(&window), "n")[4..10], &expected);
+    assert_tells(&captions(&mut replay_of(&window), "n")[4..11], &expected);
     let mut backwards = captions(&mut window, "N");
     backwards.reverse();
     assert_tells(&backwards[4..], &expected);

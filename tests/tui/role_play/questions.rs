@@ -83,8 +83,14 @@ impl Judge<'_> {
                 now.term.0 == number()
             }
             "Ignore it: I know of a leader" => now == mine && before.role() == after.role(),
-            "Yes" => !self.asker_is_behind() && !self.hears() && theirs.next() > mine.term,
+            "Yes" => {
+                !self.asker_is_behind()
+                    && !self.hears()
+                    && !self.has_promised()
+                    && theirs.next() > mine.term
+            }
             "No: I know of a leader" => self.hears(),
+            "No: a lease may rest on my promise" => self.has_promised(),
             "No: that term has already begun" => theirs.next() <= mine.term,
             _ if answer.starts_with("Enter term") => {
                 now.term.0 == number() && after.role() == Some(Role::Follower)
@@ -149,6 +155,10 @@ impl Judge<'_> {
 
     fn hears(&self) -> bool {
         self.before.raft().is_some_and(|node| node.hears_leader().is_some())
+    }
+
+    fn has_promised(&self) -> bool {
+        self.before.raft().is_some_and(|node| node.promise().is_some())
     }
 
     fn asker_is_behind(&self) -> bool {
