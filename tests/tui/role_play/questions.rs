@@ -90,7 +90,7 @@ impl Judge<'_> {
                     && theirs.next() > mine.term
             }
             "No: I know of a leader" => self.hears(),
-            "No: a lease may rest on my promise" => self.has_promised(),
+            "No: a leader may still hold a lease" => self.hears() || self.has_promised(),
             "No: that term has already begun" => theirs.next() <= mine.term,
             _ if answer.starts_with("Enter term") => {
                 now.term.0 == number() && after.role() == Some(Role::Follower)

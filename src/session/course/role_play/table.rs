@@ -83,8 +83,7 @@ pub static ROWS: &[QuestionRow] = &[
         said: |step| format!("{} asks: would you vote for it in term {}? {}", step.from(), step.message_term().next(), candidate_log_text(step)),
         choices: &[
             (|_| "Yes".into(), |step| step.does(PrevoteGranted)),
-            (|_| "No: I know of a leader".into(), |step| step.does(PrevoteDenied) && step.raft.hears_leader().is_some()),
-            (promise_choice, |step| step.does(PrevoteDenied) && step.raft.promise().is_some()),
+            (loyalty_text, |step| step.does(PrevoteDenied) && (step.raft.hears_leader().is_some() || step.raft.promise().is_some())),
             (|_| "No: its log is behind mine".into(), |step| step.does(PrevoteDenied) && step.is_behind()),
             (|_| "No: that term has already begun".into(),
                 |step| step.does(PrevoteDenied) && step.message_term().next() <= step.own_term()),
@@ -302,8 +301,12 @@ fn counted_ticks(step: &StepPreview<'_>, number: u64) -> String {
     format!("{}{}", ticks(number), if is_own { " of your own clock" } else { "" })
 }
 
-fn promise_choice(step: &StepPreview<'_>) -> String {
-    let text = if step.raft.settings().lease { "No: a lease may rest on my promise" } else { "" };
+fn loyalty_text(step: &StepPreview<'_>) -> String {
+    let text = if step.raft.settings().lease {
+        "No: a leader may still hold a lease"
+    } else {
+        "No: I know of a leader"
+    };
     text.to_owned()
 }
 
