@@ -5,6 +5,7 @@
 use super::state::{Spec, Verdict};
 use super::{compare, features, joint};
 use crate::support::loops::LoopGuard;
+use granary::cluster::Fact;
 use granary::cluster::action::{
     Action, Cut, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
@@ -47,6 +48,7 @@ pub struct CheckedCluster {
     pub spec: Spec,
     buffer: EventBuffer,
     trail: Vec<TraceHash>,
+    tail_cuts: Vec<usize>,
     kinds: Vec<&'static str>,
 }
 
@@ -54,7 +56,14 @@ impl CheckedCluster {
     pub fn new(setup: &Setup) -> Self {
         let cluster = Cluster::new(setup.clone());
         let spec = Spec::new(setup, cluster.view());
-        Self { cluster, spec, buffer: EventBuffer::default(), trail: Vec::new(), kinds: Vec::new() }
+        Self {
+            cluster,
+            spec,
+            buffer: EventBuffer::default(),
+            trail: Vec::new(),
+            tail_cuts: Vec::new(),
+            kinds: Vec::new(),
+        }
     }
 
     /// Runs an action, which may be impossible, and checks every step of it.
@@ -66,6 +75,9 @@ impl CheckedCluster {
         while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.buffer) {
             guard.count();
             let events = &self.buffer.events;
+            if events.iter().any(|it| matches!(it.fact, Fact::TailCut { .. })) {
+                self.tail_cuts.push(self.trail.len());
+            }
             self.trail.push(self.cluster.trace_hash());
             let situations = events
                 .iter()
@@ -92,6 +104,8 @@ pub struct Run {
     pub events: u64,
     /// The hash of all events after each step.
     pub trail: Vec<TraceHash>,
+    /// The steps in which a restart cut off a torn write.
+    pub tail_cuts: Vec<usize>,
     /// The kinds of events that occurred, and those of [`joint::SITUATIONS`] and [`features::SITUATIONS`].
     pub kinds: Vec<&'static str>,
 }
@@ -108,6 +122,7 @@ pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
         events: watched.spec.last_event,
         trail: watched.trail,
+        tail_cuts: watched.tail_cuts,
         kinds: watched.kinds,
     }
 }
