@@ -55,6 +55,7 @@ struct Judge<'a> {
 
 impl Judge<'_> {
     /// Whether the server did what `answer` says, and the reason that it gives is true by the paper.
+    #[expect(clippy::too_many_lines, reason = "one arm per answer")]
     fn is_true(&self, answer: &str) -> bool {
         let (before, after) = (self.before, self.after);
         let (mine, now) = (before.hard_state(), after.hard_state());
