@@ -15,6 +15,8 @@ pub(crate) struct Cursors {
     /// How far the reading column is scrolled while no overlay is open, as in the welcome text.
     default_sheet: Scroll,
     message_anchor: Option<MessageAnchor>,
+    /// The heading that the cursor of an open list has just skipped by going one row down.
+    skipped_heading: Option<(Pane, usize)>,
 }
 
 /// The message that the Network pane's cursor was last seen on, and its row then.
@@ -52,6 +54,16 @@ impl Cursors {
 
     pub(super) fn scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
         &mut self.scrolls[pane as usize]
+    }
+
+    pub(crate) fn record_skipped_heading(&mut self, pane: Pane) {
+        self.skipped_heading = Some((pane, self.scroll(pane).cursor));
+    }
+
+    /// Forgets the skipped heading, and returns its row if the cursor is still just below it.
+    pub(crate) fn take_skipped_heading(&mut self, pane: Pane) -> Option<usize> {
+        let (its_pane, row) = self.skipped_heading.take()?;
+        (its_pane == pane && self.scroll(pane).cursor == row + 1).then_some(row)
     }
 
     pub(crate) fn default_sheet(&self) -> Scroll {

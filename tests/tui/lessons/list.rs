@@ -64,7 +64,7 @@ fn the_list_shows_all_lessons_at_once() {
             let play = granary::play::parse_play(lesson.text).expect("it is a play");
             window.sees(&play.title.expect("it has a title"));
         }
-        // The first lesson may be beside a heading, which cannot be selected.
+        window.keys("Right").misses("▌ 1 What").keys("Left").sees("▌ 1 What");
         window.keys("Down Right").misses("▌ 2 First").keys("Left").sees("▌ 2 First");
         window.click_on("21 Snapshots").sees("▌ 21 Snapshots").keys("G").misses("▾");
     }

@@ -38,6 +38,10 @@ fn move_cursor(app: &mut App, motion: Motion) {
     } else {
         "this is the end"
     };
+    // Left undoes Right, even if that has skipped a heading.
+    if let Some(row) = app.ui.cursors.take_skipped_heading(pane).filter(|_| motion.is_sideways()) {
+        app.ui.pane_scroll_mut(pane).cursor = row;
+    }
     let has_moved = go(app, motion, extent);
     if !has_moved {
         let can_move_sideways = matches!(pane, Pane::Help | Pane::Lessons | Pane::Logs)
@@ -58,6 +62,9 @@ fn move_cursor(app: &mut App, motion: Motion) {
     if is_on_heading(app) {
         let is_at_top = app.ui.pane_scroll(pane).cursor == 0;
         let step = if is_upward && !is_at_top { Motion::Up } else { Motion::Down };
+        if motion.is_sideways() {
+            app.ui.cursors.record_skipped_heading(pane);
+        }
         go(app, step, extent);
         if app.ui.pane_scroll(pane).cursor == cursor_before {
             app.ui.status.say(edge_message);
