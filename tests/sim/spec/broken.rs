@@ -43,11 +43,7 @@ pub fn tally(rules: Rules, rule: RuleName, whole: &[Run]) -> Tally {
         let broken = schedule::run(rules.with(rule, false), changes_for(rule), seed);
         let pairs = broken.trail.iter().zip(&whole.trail);
         let parted = pairs.take_while(|(mine, its)| mine == its).count();
-        // With any rule off, a disk does not shorten its file after a snapshot, so the same cut is at another offset.
-        let is_only_offset = broken.tail_cuts.contains(&parted)
-            && whole.tail_cuts.contains(&parted)
-            && broken.verdict.is_ok();
-        tally.differed += u64::from(parted < broken.trail.len() && !is_only_offset);
+        tally.differed += u64::from(parted < broken.trail.len());
         if let Err(why) = broken.verdict {
             tally.rejected += 1;
             tally.at_once += u64::from(broken.trail.len() <= parted + 1);

@@ -11,7 +11,7 @@ use granary::cluster::action::{
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use granary::cluster::event::{ArmedCrash, Setting};
-use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus, Setup, TraceHash};
+use granary::cluster::{Cluster, ClusterEvent, EventBuffer, Plan, PlanStatus, Setup};
 use granary::command::Serial;
 use granary::ids::{Index, NodeId, NodeSet};
 use granary::node::settings::Backtrack;
@@ -20,6 +20,7 @@ use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::shipped_play;
 use granary::transport::MessageKind;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
 /// Random actions per run.
@@ -47,8 +48,7 @@ pub struct CheckedCluster {
     pub cluster: Cluster,
     pub spec: Spec,
     buffer: EventBuffer,
-    trail: Vec<TraceHash>,
-    tail_cuts: Vec<usize>,
+    trail: Vec<u64>,
     kinds: Vec<&'static str>,
 }
 
@@ -56,14 +56,7 @@ impl CheckedCluster {
     pub fn new(setup: &Setup) -> Self {
         let cluster = Cluster::new(setup.clone());
         let spec = Spec::new(setup, cluster.view());
-        Self {
-            cluster,
-            spec,
-            buffer: EventBuffer::default(),
-            trail: Vec::new(),
-            tail_cuts: Vec::new(),
-            kinds: Vec::new(),
-        }
+        Self { cluster, spec, buffer: EventBuffer::default(), trail: Vec::new(), kinds: Vec::new() }
     }
 
     /// Runs an action, which may be impossible, and checks every step of it.
@@ -75,10 +68,7 @@ impl CheckedCluster {
         while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.buffer) {
             guard.count();
             let events = &self.buffer.events;
-            if events.iter().any(|it| matches!(it.fact, Fact::TailCut { .. })) {
-                self.tail_cuts.push(self.trail.len());
-            }
-            self.trail.push(self.cluster.trace_hash());
+            self.trail.push(hash_of_step(events));
             let situations = events
                 .iter()
                 .flat_map(|it| {
@@ -98,14 +88,26 @@ impl CheckedCluster {
     }
 }
 
+/// Leaves out the offset of a torn write. With any rule off, a disk does not shorten its file after a snapshot, so the same
+/// cut is at another offset.
+fn hash_of_step(events: &[ClusterEvent]) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for event in events {
+        (event.id, event.tick, event.node, event.life, event.cause).hash(&mut hasher);
+        match &event.fact {
+            Fact::TailCut { bytes, .. } => bytes.hash(&mut hasher),
+            fact => fact.hash(&mut hasher),
+        }
+    }
+    hasher.finish()
+}
+
 /// The result of a run: accepted, or rejected with a message at its last step.
 pub struct Run {
     pub verdict: Verdict,
     pub events: u64,
-    /// The hash of all events after each step.
-    pub trail: Vec<TraceHash>,
-    /// The steps in which a restart cut off a torn write.
-    pub tail_cuts: Vec<usize>,
+    /// The hash of each step's events.
+    pub trail: Vec<u64>,
     /// The kinds of events that occurred, and those of [`joint::SITUATIONS`] and [`features::SITUATIONS`].
     pub kinds: Vec<&'static str>,
 }
@@ -122,7 +124,7 @@ pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
         events: watched.spec.last_event,
         trail: watched.trail,
-        tail_cuts: watched.tail_cuts,
+
         kinds: watched.kinds,
     }
 }
