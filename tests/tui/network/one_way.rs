@@ -39,6 +39,17 @@ fn a_leader_whose_messages_are_lost_reaches_no_server() {
 }
 
 #[test]
+fn a_link_is_broken_if_it_loses_every_kind_of_message_that_is_in_use() {
+    let kinds = "vote vote-reply append append-reply heartbeat timeout-now prevote prevote-reply snapshot snapshot-reply";
+    let losses: Vec<_> = kinds.split(' ').map(|kind| format!("lose s1->* {kind}")).collect();
+    let mut window = led_by_s1(&losses.join("; "));
+    window
+        .sees("☆ s1 minority, 1 of 5")
+        .line("set followerreads on")
+        .misses("New messages from s1 are lost.");
+}
+
+#[test]
 fn a_count_that_is_true_of_neither_direction_says_both_ways() {
     let mut window = led_by_s1("lose s1->s2; lose s1->s3; lose s4->s1");
     window.sees("☆ s1 reaches 2 of 5 both ways").sees("s5 reaches 5 of 5");

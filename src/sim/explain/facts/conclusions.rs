@@ -118,9 +118,8 @@ impl Rest {
             return None;
         }
         let is_noop = leader.log().entry(last.index).is_some_and(|it| it.payload == Payload::Noop);
-        let is_broken = |to| {
-            [LinkFault::Cut, LinkFault::Lose].iter().any(|it| it.applies(view.network(), id, to))
-        };
+        let is_broken =
+            |to| [LinkFault::Cut, LinkFault::Lose].iter().any(|it| it.applies(view, id, to));
         let mut others = view.nodes().filter(|it| it.is_running() && !servers.contains(it.id()));
         leader.raft()?.tally(servers).is_enough().then(|| Self {
             leader: id,

@@ -4,7 +4,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::{Link, MessageFilter};
-use crate::sim::cluster::network::Network;
+
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// What stops every new message in one direction of a link. Each is named after the statement that causes it.
@@ -29,11 +29,16 @@ impl LinkFault {
 
     pub(in crate::sim::explain) fn applies(
         self,
-        network: &Network,
+        view: ClusterView<'_>,
         from: NodeId,
         to: NodeId,
     ) -> bool {
-        let mut kinds = MessageKind::ALL.iter().map(|(kind, _)| *kind);
+        let network = view.network();
+        let is_in_use = |kind: &MessageKind| {
+            !matches!(kind, MessageKind::ReadIndex | MessageKind::ReadIndexReply)
+                || view.setup().node.follower_reads
+        };
+        let mut kinds = MessageKind::ALL.iter().map(|(kind, _)| *kind).filter(is_in_use);
         match self {
             Self::Cut => network.is_cut(from, to),
             Self::Lose => {
@@ -63,7 +68,7 @@ pub(crate) fn faulty_links(view: ClusterView<'_>) -> Vec<FaultyLink> {
     let ids = || view.nodes().map(NodeView::id);
     for from in ids() {
         for to in ids().filter(|to| *to != from) {
-            let fault = LinkFault::ALL.into_iter().find(|it| it.applies(network, from, to));
+            let fault = LinkFault::ALL.into_iter().find(|it| it.applies(view, from, to));
             links.extend(fault.map(|fault| FaultyLink { from, to, fault }));
         }
     }
@@ -90,7 +95,7 @@ pub(crate) fn faults_of_one_kind(view: ClusterView<'_>) -> Vec<(LinkFault, Messa
     let network = view.network();
     let ids = || view.nodes().map(NodeView::id);
     let is_working = |from, to| {
-        from != to && !LinkFault::ALL.into_iter().any(|fault| fault.applies(network, from, to))
+        from != to && !LinkFault::ALL.into_iter().any(|fault| fault.applies(view, from, to))
     };
     let affects_working_link = |filter: &MessageFilter| {
         let Some(kind) = filter.kind else { return false };
@@ -111,7 +116,7 @@ pub(crate) fn has_filtered_link(view: ClusterView<'_>, node: NodeId) -> bool {
         network.holds().chain(network.losses()).any(matches)
     };
     let is_broken = |(from, to)| {
-        LinkFault::Cut.applies(network, from, to) || LinkFault::Lose.applies(network, from, to)
+        LinkFault::Cut.applies(view, from, to) || LinkFault::Lose.applies(view, from, to)
     };
     view.nodes().filter(|other| other.is_up() && other.id() != node).any(|other| {
         let directions = [(node, other.id()), (other.id(), node)];

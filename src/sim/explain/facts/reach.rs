@@ -158,7 +158,7 @@ impl Reach {
     /// Computes the connectivity of a cluster.
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
-        let is_lost = |from, to| LinkFault::Lose.applies(network, from, to);
+        let is_lost = |from, to| LinkFault::Lose.applies(view, from, to);
         let ids = || (0..view.node_count()).map(NodeId::at_slot);
         let mut uncut_to = Vec::with_capacity(view.node_count());
         let mut delivers_to = Vec::with_capacity(view.node_count());
