@@ -216,13 +216,21 @@ impl RaftNode {
         };
         leadership.silent_ticks = 0;
         if self.rules.is_pipelining() {
-            // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
-            // arbitrarily frequent.
-            if !self.members().learners.is_empty() && !self.has_started_read() {
-                self.count_heartbeat_to_learners();
-            }
+            self.send_bare_heartbeats_to_all(effects);
+        } else {
+            self.retry_or_send_heartbeats(self.peers(), effects);
         }
-        self.send_heartbeats_to(self.peers(), effects);
+    }
+
+    /// Sends every follower a heartbeat, and retries nothing.
+    #[inline(always)]
+    pub(super) fn send_bare_heartbeats_to_all(&mut self, effects: &mut Effects) {
+        // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
+        // arbitrarily frequent.
+        if !self.members().learners.is_empty() && !self.has_started_read() {
+            self.count_heartbeat_to_learners();
+        }
+        self.send_bare_heartbeats(self.peers(), effects);
     }
 
     /// Sends each of `peers` a heartbeat.
@@ -232,10 +240,15 @@ impl RaftNode {
     /// other retransmission timer.
     #[inline(always)]
     pub(super) fn send_heartbeats_to(&mut self, peers: NodeSet, effects: &mut Effects) {
-        if !self.rules.is_pipelining() {
+        if self.rules.is_pipelining() {
+            self.send_bare_heartbeats(peers, effects);
+        } else {
             self.retry_or_send_heartbeats(peers, effects);
-            return;
         }
+    }
+
+    #[inline(always)]
+    fn send_bare_heartbeats(&mut self, peers: NodeSet, effects: &mut Effects) {
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
         let round = self.round_for_heartbeats();
         for peer in peers.iter() {

@@ -40,21 +40,9 @@ impl RaftNode {
             unreachable!("only a leader sends heartbeats");
         };
         let interval = self.settings.heartbeat_ticks;
-        if !elections::heartbeat_due(self.rules, leadership.silent_ticks, interval) {
-            return;
-        }
-        leadership.silent_ticks = 0;
-        effects.emit(Event::Heartbeat { term: self.hard_state.term });
-        if !self.has_started_read() {
-            self.count_heartbeat_to_learners();
-        }
-        let round = self.round_for_heartbeats();
-        for peer in self.peers().iter() {
-            // Otherwise the heartbeat would follow an entry whose term is no longer known.
-            if self.needs_snapshot(peer) {
-                self.send_snapshot(peer, effects);
-            }
-            self.send_heartbeat(peer, round, effects);
+        if elections::heartbeat_due(self.rules, leadership.silent_ticks, interval) {
+            leadership.silent_ticks = 0;
+            self.send_bare_heartbeats_to_all(effects);
         }
     }
 
