@@ -45,8 +45,7 @@ pub(super) struct SimMember {
     pub(super) clock: LocalClock,
     /// The total number of local ticks, across restarts. It does not affect the simulation.
     pub(super) local_ticks: u64,
-    /// The first and the last tick at which its clock was seen out of step with the global one, kept for display.
-    pub(super) drift: Option<(Tick, Tick)>,
+
     pub(super) clock_faults: ClockFaults,
     /// Whether the disk syncs at all.
     pub(super) syncs: bool,
@@ -208,7 +207,7 @@ impl SimMember {
             forced_timeout: None,
             clock: LocalClock::new(),
             local_ticks: 0,
-            drift: None,
+
             clock_faults: ClockFaults::default(),
             syncs: true,
             armed_crash: None,
@@ -292,11 +291,6 @@ impl SimMember {
     /// Whether the process is up and not paused.
     pub(super) fn is_awake(&self) -> bool {
         self.running().is_some_and(|running| !running.paused)
-    }
-
-    /// Whether its clock runs fast or slow, or stands still in a pause.
-    pub(super) fn is_drifting(&self) -> bool {
-        self.clock.rate != NORMAL_CLOCK_RATE || (self.is_up() && !self.is_awake())
     }
 
     pub(super) fn is_sync_due(&self, now: Tick) -> bool {

@@ -350,8 +350,7 @@ impl SimMember {
             NodeAction::Restart => unreachable!("a restart does not get here"),
         }
         if was_drifting || self.is_drifting() || matches!(action, NodeAction::Tick(_)) {
-            let now = env.recorder.now();
-            self.drift = Some((self.drift.map_or(now, |(first, _)| first), now));
+            self.record_drift(env.recorder.now());
         }
         Ok(StepOutcome::Done)
     }

@@ -246,7 +246,7 @@ impl SimMember {
             forced_timeout,
             clock,
             local_ticks: _,
-            drift: _,
+
             clock_faults: _,
             syncs,
             armed_crash,

@@ -86,12 +86,8 @@ impl<'a> ClusterView<'a> {
     /// Whether the `ticks` that a server had counted at tick `at` may differ from those of the global clock. In a replay,
     /// the servers' clocks are all that there is.
     pub(crate) fn has_own_ticks(self, server: NodeId, at: Tick, ticks: u64) -> bool {
-        let has_drifted = |NodeView { member, .. }: NodeView<'_>| {
-            member.drift.is_some_and(|(first, last)| {
-                first <= at && (member.is_drifting() || at <= last.plus(ticks))
-            })
-        };
-        self.node(server).is_some_and(has_drifted) && !self.is_replay()
+        self.node(server).is_some_and(|node| node.member.has_drifted(at, ticks))
+            && !self.is_replay()
     }
 
     /// The word for a paused server. In a replay, a paused process cannot be told from a dead one.
