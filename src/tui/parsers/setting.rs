@@ -45,7 +45,7 @@ pub(crate) fn parse(line: &str) -> Option<Result<(&'static str, String), String>
     {
         return Some(Ok((name, normalize_value(name, rest))));
     }
-    if verb != "set" && !text.contains('=') {
+    if verb != "set" && !text.contains('=') && !matches!(value, "on" | "off") {
         return None;
     }
     let mut words =

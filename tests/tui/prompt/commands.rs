@@ -268,10 +268,22 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         ("flush", "slow s1 s2", "latency s1 | s2 3, set delay 3"),
         ("flush", "delay s3 s2 200ms", "latency s3 | s2 3, set delay 3"),
         ("flush", "random faults", "chaos on"),
+        ("flush", "slow s1-s3 4", "latency s1 | s3 4, set delay 3"),
+        ("flush", "latency s2-s3 6", "latency s2 | s3 6, set delay 3"),
+        ("flush", "fast s2", "latency s2 0, clock s2 2"),
+        ("flush", "clock s1 50%", "clock s1 0.5"),
+        ("flush", "clock leader slow", "clock leader 0.5"),
+        ("flush", "clock s3 2x", "clock s3 2"),
+        ("flush", "read port from s2", "read s2 port"),
+        ("flush", "peek port at s3", "peek s3 port"),
         ("flush", "slow down s3", "latency s3 3, set delay 3"),
     ] {
         assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");
     }
+    assert_refused(
+        ":",
+        &[("dc s1 s2", "`latency s1 s2 | s3 4`"), ("prevot on", "`set prevote on`")],
+    );
     assert_refused(":", &[("reboot s8", "there is no s8"), ("make s1 leader", "already")]);
     elected(5)
         .line("show log s2")

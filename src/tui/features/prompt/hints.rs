@@ -18,7 +18,7 @@ use crate::tui::view_model::window_verbs;
 use crate::tui::view_model::words::keys_for_server;
 
 /// Guessed commands, and those of shells, Redis and etcd, that the help does not mention, with what to do instead.
-const FOREIGN_COMMANDS: [(&str, &str); 9] = [
+const FOREIGN_COMMANDS: [(&str, &str); 10] = [
     ("exam problem", "type `practice` for an exam problem"),
     ("watch only", "press Esc, then a server's digit and J to follow its messages"),
     ("paper figure2 fig2", "type `textbook` to do only what Figure 2 says"),
@@ -27,6 +27,10 @@ const FOREIGN_COMMANDS: [(&str, &str); 9] = [
     ("tail grep", "type `filter` and a server or a word"),
     ("failover move-leader replicaof", "type a line such as `transfer leader s2`"),
     ("bgsave compact", "type `snapshot`, or `save NAME` for the whole run"),
+    (
+        "dc datacenter datacentre region zone site",
+        "type a line such as `latency s1 s2 | s3 4` to put groups of servers far apart",
+    ),
     ("config", "type a line such as `set loss 10`; Tab lists the settings"),
 ];
 

@@ -57,7 +57,7 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         return advise_on_time(app, rest);
     }
     let view = app.simulation.view();
-    if let Some(advice) = advise_on_links(app, verb, rest) {
+    if let Some(advice) = advise_on_links(app, verb, rest).or_else(|| reword(app, verb, rest)) {
         return Some(advice);
     }
     // The parser has the better advice for a `latency` that has only servers and numbers.
@@ -77,7 +77,7 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
     };
     // Any other word may change the meaning, as in `show entry 2`.
     let servers: Vec<NodeId> = rest
-        .split([' ', ','])
+        .split([' ', ',', '-'])
         .filter(|word| !word.is_empty() && !is_filler(word))
         .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
         .collect::<Option<_>>()?;
@@ -100,6 +100,9 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
                 keys_for_server(&app.view(), server, app.view().keymap.binding(BindingId::Details));
             format!("press Esc, then {keys} for the details of {server}")
         }
+        [server] if is_one_of(verb, "fast faster speedup") => format!(
+            "type `latency {server} 0` to end its latency, or `clock {server} 2` to make its clock run fast"
+        ),
         [server] if is_delay => advise_on_delay(&format!("latency {server} {ticks}")),
         [from, to] if is_delay && from != to => {
             advise_on_delay(&format!("latency {from} | {to} {ticks}"))
@@ -108,6 +111,31 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
     };
     let unknown_server = servers.iter().find_map(|server| check_server(app, *server).err());
     Some(unknown_server.unwrap_or(advice))
+}
+
+/// The statement for a line whose arguments are in an everyday form, such as `read x from s2` or `clock s1 50%`.
+fn reword(app: &App, verb: &str, rest: &str) -> Option<String> {
+    let words: Vec<_> = rest.split_whitespace().collect();
+    let statement = match (verb.to_lowercase().as_str(), &words[..]) {
+        (verb @ ("read" | "peek"), [key, "from" | "at" | "on", server]) => {
+            format!("{verb} {server} {key}")
+        }
+        ("get", [key, "from" | "at" | "on", server]) => format!("read {server} {key}"),
+        ("clock", [server, "slow" | "slower"]) => format!("clock {server} 0.5"),
+        ("clock", [server, "fast" | "faster"]) => format!("clock {server} 2"),
+        ("clock", [server, "stop" | "stopped" | "off"]) => format!("clock {server} 0"),
+        ("clock", [server, "normal" | "reset"]) => format!("clock {server} 1"),
+        ("clock", [server, rate]) => {
+            let in_percent =
+                || Some(f64::from(rate.strip_suffix('%')?.parse::<u16>().ok()?) / 100.0);
+            format!(
+                "clock {server} {}",
+                in_percent().or_else(|| rate.trim_matches('x').parse().ok())?
+            )
+        }
+        _ => return None,
+    };
+    read_as_play(app, &statement).is_ok().then(|| format!("did you mean `{statement}`?"))
 }
 
 /// `arguments` follow a verb such as `run`.
