@@ -1,5 +1,6 @@
 //! Options for random runs. Given these, a seed determines its whole run.
 
+use crate::raft::node::rules::reads::LEASE_RULES;
 use crate::raft::node::{RuleName, Rules};
 use crate::raft::storage::DiskFlaw;
 use crate::raft::table::table;
@@ -44,9 +45,7 @@ impl FuzzOptions {
 
     /// Whether the runs have leases, because they are asked for or one of their rules is off.
     pub fn has_leases(&self) -> bool {
-        use RuleName::{LeaseFromSending, PromiseSurvivesRestart, TransferEndsLease};
-        self.leases
-            || self.breaks_any(&[LeaseFromSending, PromiseSurvivesRestart, TransferEndsLease])
+        self.leases || self.breaks_any(LEASE_RULES)
     }
 
     /// Whether followers answer reads, because that is asked for or its rule is off.

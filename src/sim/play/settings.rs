@@ -107,6 +107,11 @@ impl SettingRow {
         self
     }
 
+    /// Its value in a setup; `None` if it cannot change during a run.
+    pub(crate) fn current(&self, setup: &Setup) -> Option<Setting> {
+        self.during_run.map(|make_setting| make_setting(setup))
+    }
+
     /// Whether it can also be set after the header.
     pub fn is_action(&self) -> bool {
         self.during_run.is_some()
@@ -196,7 +201,7 @@ pub(super) fn text_during_run(setting: Setting) -> String {
     // Find the setting's row: only that row's `during_run` rebuilds `setting` from the modified setup.
     let row = SETTINGS
         .iter()
-        .find(|row| row.during_run.is_some_and(|make_setting| make_setting(&setup) == setting))
+        .find(|row| row.current(&setup) == Some(setting))
         .expect("every setting that can change during a run has a row");
     row.text(&mut setup)
 }

@@ -4,6 +4,11 @@ use super::{RuleName, Rules};
 use crate::raft::ids::Index;
 use crate::raft::node::NoLease;
 
+/// The rules that apply only with leases on.
+#[cfg(feature = "sim")]
+pub(crate) const LEASE_RULES: &[RuleName] =
+    &[RuleName::LeaseFromSending, RuleName::PromiseSurvivesRestart, RuleName::TransferEndsLease];
+
 /// What a leader knows about the latest round that a majority has answered. Times are ticks of its own clock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LeaseFacts {

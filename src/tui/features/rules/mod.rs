@@ -56,7 +56,7 @@ pub(crate) fn toggle_selected(app: &mut App) -> KeyResult {
 fn toggle_feature(app: &mut App, feature: &Feature) -> KeyResult {
     let settings = app.simulation.view().setup().node;
     let Some((setting, switches_on)) = feature.switch(&settings) else {
-        tasks::admit_action(app, &Action::Set((feature.setting)(&settings)))?;
+        tasks::admit_action(app, &Action::Set(feature.setting(&settings)))?;
         app.ui.prompt.open(PromptKind::Command, &format!("set {} ", feature.word));
         return Ok(());
     };

@@ -1,10 +1,11 @@
 //! The optional features of Raft that the rule list switches, and the rules that apply only with them.
 
 use crate::raft::node::event::words::ticks;
+use crate::raft::node::rules::reads::LEASE_RULES;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{NodeSettings, RuleName};
-use crate::sim::cluster::Setting;
-use crate::sim::play::settings::SETTINGS;
+use crate::sim::cluster::{Setting, Setup};
+use crate::sim::play::settings::{SETTINGS, SettingRow};
 use crate::tui::view_model::words::count;
 
 /// The entries between snapshots when the list switches them on. So few that an audience soon sees one.
@@ -20,8 +21,7 @@ pub(super) struct Feature {
     source: &'static str,
     /// The play that shows what it is for.
     pub(super) play: &'static str,
-    /// Reads its setting.
-    pub(super) setting: fn(&NodeSettings) -> Setting,
+
     /// The rules that apply only while it is in force.
     rules: &'static [RuleName],
 }
@@ -30,35 +30,35 @@ pub(super) struct Feature {
 pub(super) const FEATURES: &[Feature] = &[
     Feature {
         word: "prevote", name: "pre-vote", brief: "Pre-vote", source: "diss. 9.6", play: "returning-server-prevote",
-        setting: |it| Setting::PreVote(it.prevote), rules: &[RuleName::AskBeforeCampaigning],
+        rules: &[RuleName::AskBeforeCampaigning],
     },
     Feature {
         word: "checkquorum", name: "check-quorum", brief: "Check-quorum", source: "diss. 6.2", play: "rules/quorum-keeps-leading",
-        setting: |it| Setting::CheckQuorum(it.checkquorum), rules: &[RuleName::QuorumKeepsLeading, RuleName::LeaderStickiness],
+        rules: &[RuleName::QuorumKeepsLeading, RuleName::LeaderStickiness],
     },
     Feature {
         word: "lease", name: "leases", brief: "Leases", source: "diss. 6.4.1", play: "lessons/leases",
-        setting: |it| Setting::Lease(it.lease), rules: &[RuleName::LeaseFromSending, RuleName::PromiseSurvivesRestart, RuleName::TransferEndsLease],
+        rules: LEASE_RULES,
     },
     Feature {
         word: "followerreads", name: "follower reads", brief: "Reads at followers", source: "diss. 6.4", play: "follower-read",
-        setting: |it| Setting::FollowerReads(it.follower_reads), rules: &[RuleName::FollowerAppliesFirst],
+        rules: &[RuleName::FollowerAppliesFirst],
     },
     Feature {
         word: "snapshot", name: "snapshots", brief: "Automatic snapshots", source: "§7", play: "figure-12",
-        setting: |it| Setting::Snapshot(it.snapshot_entries), rules: &[],
+        rules: &[],
     },
     Feature {
         word: "backtrack", name: "fast backtracking", brief: "Backtracking by a whole term", source: "§5.3", play: "rules/next-backs-off",
-        setting: |it| Setting::Backtrack(it.backtrack), rules: &[],
+        rules: &[],
     },
     Feature {
         word: "noop", name: "no-ops", brief: "No-ops of new leaders", source: "§8", play: "rules/new-leader-noop",
-        setting: |it| Setting::Noop(it.noop), rules: &[RuleName::NewLeaderNoop],
+        rules: &[RuleName::NewLeaderNoop],
     },
     Feature {
         word: "heartbeat", name: "heartbeats", brief: "Heartbeat interval", source: "§5.2", play: "rules/heartbeats-keep-followers",
-        setting: |it| Setting::Heartbeat(it.heartbeat_ticks), rules: &[],
+        rules: &[],
     },
 ];
 
@@ -78,12 +78,12 @@ impl Feature {
     }
 
     pub(super) fn is_needed_by_leases(&self, settings: &NodeSettings) -> bool {
-        settings.lease && matches!((self.setting)(settings), Setting::CheckQuorum(_))
+        settings.lease && matches!(self.setting(settings), Setting::CheckQuorum(_))
     }
 
     /// The opposite of its current setting, and whether that is "on". `None` for a number, which has no opposite.
     pub(super) fn switch(&self, settings: &NodeSettings) -> Option<(Setting, bool)> {
-        Some(match (self.setting)(settings) {
+        Some(match self.setting(settings) {
             Setting::PreVote(on) => (Setting::PreVote(!on), !on),
             Setting::CheckQuorum(on) => (Setting::CheckQuorum(!on), !on),
             Setting::Lease(on) => (Setting::Lease(!on), !on),
@@ -99,7 +99,7 @@ impl Feature {
 
     /// Its value, for the end of its row.
     pub(super) fn value(&self, settings: &NodeSettings) -> String {
-        match (self.setting)(settings) {
+        match self.setting(settings) {
             Setting::Heartbeat(interval) => ticks(interval),
             Setting::Snapshot(Some(entries)) => {
                 format!("on, {} apart", count(entries, "entry", "entries"))
@@ -111,8 +111,16 @@ impl Feature {
     }
 
     pub(super) fn description(&self) -> String {
-        let row =
-            SETTINGS.iter().find(|row| row.word == self.word).expect("a feature is a setting");
-        format!("set {} ({}): {}", self.word, self.source, row.sentence)
+        format!("set {} ({}): {}", self.word, self.source, self.row().sentence)
+    }
+
+    /// Its current setting.
+    pub(super) fn setting(&self, settings: &NodeSettings) -> Setting {
+        let setup = Setup { node: *settings, ..Setup::default() };
+        self.row().current(&setup).expect("a feature can be switched during a run")
+    }
+
+    fn row(&self) -> &'static SettingRow {
+        SETTINGS.iter().find(|row| row.word == self.word).expect("a feature is a setting")
     }
 }
