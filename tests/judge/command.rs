@@ -26,17 +26,19 @@ pub fn judge_in(folder: &Folder, words: &[&str]) -> (i32, String) {
 }
 
 #[test]
-fn the_reports_are_those_in_the_manual() {
-    let folder = traces();
-    for (file, expected) in [("run.log", 1), ("stalled.log", 0)] {
-        let (code, out) = judge_in(&folder, &[file]);
-        assert_eq!(code, expected);
-        crate::cli::readme::assert_block(
-            "your-raft",
-            file,
-            &format!("```text\n$ granary-tui judge {file}\n{out}```\n"),
-        );
-    }
+fn the_verdict_is_the_one_in_the_manual() {
+    let (code, out) = judge_in(&traces(), &["run.log"]);
+    assert_eq!(code, 1);
+    let block = format!("```text\n$ granary-tui judge run.log\n{out}```\n");
+    crate::cli::readme::assert_block("your-raft", "run.log", &block);
+}
+
+#[test]
+fn a_stalled_run_gets_hints_instead_of_a_verdict() {
+    let (code, out) = judge_in(&traces(), &["stalled.log"]);
+    assert_eq!(code, 0);
+    let golden = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/judge/stalled.txt");
+    assert_eq!(crate::support::golden::difference(&golden, &out), None);
 }
 
 #[test]

@@ -28,14 +28,11 @@ pub fn after(window: &mut TraceWindow, keys: &str) -> String {
 }
 
 #[test]
-fn the_window_opens_just_before_the_proof_as_the_manual_shows() {
+fn the_window_opens_just_before_the_proof() {
     let frame = after(&mut window(&truncating()), "");
     assert!(frame.contains("line 18") && frame.contains("the next line proves it"), "{frame}");
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/judge/window.txt");
     assert_eq!(crate::support::golden::difference(&golden, &frame), None);
-    // The page has the whole verdict already.
-    let top: String = frame.split_inclusive('\n').take(10).collect();
-    crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{top}```\n"));
 }
 
 #[test]
