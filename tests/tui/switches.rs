@@ -77,7 +77,10 @@ fn the_same_fault_deposes_the_leader_until_the_cure_is_switched_on() {
 #[test]
 fn the_heartbeat_stays_below_the_election_timeout_whichever_is_set_later() {
     let mut window = after(3, "elect s1; settle").sized(200, 50);
-    window.line("set heartbeat 10").sees("as with `set election 30..60` or `set heartbeat 3`");
+    window
+        .line("set heartbeat 10")
+        .sees("as with `set election 30..60` or `set heartbeat 3`")
+        .sees("`clock leader 0.2`");
     window
         .line("set heartbeat 9")
         .line("set election 9..20")

@@ -132,7 +132,7 @@ pub enum StepError {
     NotLost,
     #[error(transparent)]
     OutOfBounds(#[from] OutOfBounds),
-    #[error(transparent)]
+    #[error("{0}; `clock leader 0.2` makes heartbeats late")]
     SlowHeartbeat(#[from] SlowHeartbeat),
 }
 

@@ -274,6 +274,7 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         ("flush", "clock s1 50%", "clock s1 0.5"),
         ("flush", "clock leader slow", "clock leader 0.5"),
         ("flush", "clock s3 2x", "clock s3 2"),
+        ("flush", "transfer s3", "transfer leader s3"),
         ("flush", "read port from s2", "read s2 port"),
         ("flush", "peek port at s3", "peek s3 port"),
         ("flush", "slow down s3", "latency s3 3, set delay 3"),
@@ -282,7 +283,11 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
     }
     assert_refused(
         ":",
-        &[("dc s1 s2", "`latency s1 s2 | s3 4`"), ("prevot on", "`set prevote on`")],
+        &[
+            ("dc s1 s2", "`latency s1 s2 | s3 4`"),
+            ("prevot on", "`set prevote on`"),
+            ("heartbeat 7", "`set heartbeat 7`"),
+        ],
     );
     assert_refused(":", &[("reboot s8", "there is no s8"), ("make s1 leader", "already")]);
     elected(5)

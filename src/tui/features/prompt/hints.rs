@@ -57,7 +57,7 @@ pub(super) fn suggest_key(app: &App, line: &str) -> Option<String> {
 pub(super) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<String> {
     let (name, value) = setting::parse(text)?.ok()?;
     let is_number = value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');
-    if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election") {
+    if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election" | "heartbeat") {
         return None;
     }
     let usage = verb_named(verb)?.usage.first()?;
