@@ -169,3 +169,13 @@ fn a_message_on_a_slow_link_glides_more_slowly() {
     assert_ne!(slow[0], slow[1]);
     assert_eq!(slow[1], position("elect s1"));
 }
+
+#[test]
+fn the_presenter_view_says_what_delays_lead_to() {
+    for (line, words) in [
+        ("elect s1; settle; latency s1 s2 | s3 s4 s5 2; tick 20", "A write takes 6 ticks"),
+        ("set election 4..5; set delay 4; tick 60", "can take longer than the election timeout"),
+    ] {
+        after(5, line).sized(250, 40).keys("V").sees(words);
+    }
+}

@@ -45,7 +45,7 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
         &projected(&mut window),
         &["starts a round of heartbeats", "a majority must first confirm"],
     );
-    window.keys("n").sees("waits: has 0 replies");
+    window.keys("n").sees("waits: confirmed by 1 of 5, needs 3");
     assert_has(
         &projected(&mut window),
         &["s2, s3, s4 and s5 send s1 a confirmation", "knew of no term after 1"],

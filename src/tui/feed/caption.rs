@@ -10,6 +10,7 @@ use crate::session::milestones::{KeyEvent, Kind, Milestone};
 use crate::sim::cluster::{ClusterEvent, Fact};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
 use crate::sim::explain::wording::refusals_after_voting;
+use std::collections::BTreeSet;
 
 /// The most sentences on servers that refuse because they have voted. Any more are summarised in one.
 const REFUSAL_ROWS_MAX: usize = 2;
@@ -33,6 +34,7 @@ pub(crate) fn caption(context: RowContext<'_>, milestone: &Milestone<'_>) -> Vec
     let bold = passages.iter().position(is_alarm).or_else(|| passages.iter().position(has_main));
     let (summarised, voters) = summarised_refusals(&passages);
     let mut caption = Vec::new();
+    let mut remarked = BTreeSet::new();
     for (index, passage) in passages.iter().enumerate() {
         let mut is_bold = Some(index) == bold;
         let (mut sentence, reason) = if summarised.last() == Some(&index) {
@@ -55,8 +57,9 @@ pub(crate) fn caption(context: RowContext<'_>, milestone: &Milestone<'_>) -> Vec
         if passage.row.is_some() && !summarised.contains(&index) {
             let remark = remark_on_other_message(simulation, &passage.events[0].event, milestone);
             caption.extend(remark.map(CaptionLine::Comment));
-            let stale =
-                passage.events.iter().filter_map(|it| remark_on_stale_answer(context, &it.event));
+            // An answer that raises an alarm is in two passages.
+            let events = passage.events.iter().filter(|it| remarked.insert(it.event.id));
+            let stale = events.filter_map(|it| remark_on_stale_answer(context, &it.event));
             caption.extend(stale.map(CaptionLine::Comment));
         }
     }
@@ -97,7 +100,10 @@ fn follows_hidden_append(simulation: &Simulation, event: &ClusterEvent) -> bool 
         && earlier.take_while(|it| it.tick == event.tick).any(is_append)
 }
 
-fn remark_on_stale_answer(context: RowContext<'_>, event: &ClusterEvent) -> Option<String> {
+pub(crate) fn remark_on_stale_answer(
+    context: RowContext<'_>,
+    event: &ClusterEvent,
+) -> Option<String> {
     let Fact::Answered { request, .. } = event.fact else { return None };
     let write = context.simulation.explainer().writes().replacing_write(request)?;
     context.judges_answers.then(|| format!("That answer is stale: {write}."))

@@ -2,6 +2,7 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use granary::ids::NodeId;
 
 const LEASE: &str = "set lease on; elect s1; settle; submit x=1; settle; heartbeat s1; flush";
 
@@ -37,7 +38,7 @@ fn the_bar_reaches_its_end_when_reads_stop_being_answered_at_once() {
             assert!(
                 lengths.iter().rev().is_sorted() && lengths[0] > 2 * lengths[lengths.len() - 1]
             );
-            window.sees("no lease").line("read s1 x").sees("waits: has 0 replies");
+            window.sees("no lease").line("read s1 x").sees("waits: confirmed by 1 of 3, needs 2");
         }
     }
 }
@@ -101,4 +102,41 @@ fn the_prompt_names_the_setting_that_a_read_at_a_follower_needs() {
     let mut window = after(3, "elect s1; settle").sized(120, 30);
     window.keys(": read space s2 space x").sees("`set followerreads on`").keys("Esc");
     window.line("set followerreads on").keys(": read space s2 space x").misses("It needs");
+}
+
+#[test]
+fn now_leads_from_an_outlived_lease_to_a_stale_read() {
+    let line = format!("{LEASE}; clock s1 0.1; isolate s1; timeout s3 10; until leader s3; tick 3");
+    let mut window = after(3, &line).sized(120, 30);
+    window.sees("s1 still has a lease").sees("write to s3");
+    window.keys("V").sees("s1 still has a lease").keys("V");
+    window.line("submit s3 set \"front door\" open; tick 2").sees("[:] read s1 \"front door\"");
+    window
+        .line("read s1 \"front door\"")
+        .sees("VIOLATED linearizable")
+        .sees("That answer is stale");
+    let shown = window.sized(250, 40).keys("Enter V").shown();
+    assert_eq!(shown.matches("That answer is stale").count(), 1, "{shown}");
+}
+
+#[test]
+fn n_stops_once_when_a_lease_has_run_out() {
+    let line = format!("{LEASE}; timeout s2 s3 900; clock s1 0.2; isolate s1");
+    let mut window = after(3, &line).sized(250, 40);
+    window.keys("V n").sees("s1 has no lease").sees("a round from the last 8 ticks");
+    assert_eq!(window.view().leader(), Some(NodeId(1)));
+    window.keys("n").misses("s1 has no lease");
+    assert_eq!(window.view().leader(), None);
+}
+
+#[test]
+fn now_says_that_a_round_trip_outlasts_a_lease() {
+    for (line, ticks) in [
+        ("latency s1 1; tick 6; latency s1 2; tick 6; latency s1 3", 8),
+        ("set election 20..30; set delay 4; tick 12; set delay 8", 16),
+    ] {
+        let mut window = after(3, &format!("{LEASE}; {line}; tick 60")).sized(250, 40);
+        window.sees(&format!("and a round trip at least {ticks}."));
+    }
+    after(3, &format!("{LEASE}; latency s1 1; tick 30")).misses("s1 has no lease");
 }

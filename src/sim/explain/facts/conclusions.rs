@@ -1,12 +1,12 @@
 //! Recognizes states that are worth stopping for, although no single event announces them: the cluster is at rest,
-//! a conflict is about to be repaired, a split vote is complete, or a follower confirms a leader for a read.
+//! a conflict is about to be repaired, a split vote is complete, a follower confirms a leader for a read, or a lease is over.
 //! [`crate::sim::explain::wording::conclusions`] puts them into words.
 
 use super::Facts;
 use super::conflict::first_conflict_between;
 use super::election::{grants_vote, is_about_to_ask, voters_to_ask_again};
 use super::links::LinkFault;
-use super::reads::Confirmation;
+use super::reads::{Confirmation, LeaseEnd};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::event::words::Wording;
@@ -25,6 +25,7 @@ pub(crate) enum Conclusion {
     Conflict(Conflict),
     SplitVote(SplitVote),
     Confirmation(Confirmation),
+    LeaseEnd(LeaseEnd),
 }
 
 impl Conclusion {
@@ -33,7 +34,7 @@ impl Conclusion {
         match self {
             Self::Conflict(conflict) => Some((conflict.leader, conflict.follower)),
             Self::Confirmation(reply) => Some((reply.follower, reply.follower)),
-            Self::Rest(_) | Self::SplitVote(_) => None,
+            Self::Rest(_) | Self::SplitVote(_) | Self::LeaseEnd(_) => None,
         }
     }
 
@@ -54,6 +55,7 @@ impl Conclusion {
     pub(in crate::sim::explain) fn holds_in(&self, view: ClusterView<'_>) -> bool {
         match self {
             Self::Rest(rest) => Rest::of(view) == Some(*rest),
+            Self::LeaseEnd(end) => LeaseEnd::all(view).any(|it| it == *end),
             // These only describe a message.
             Self::Conflict(_) | Self::Confirmation(_) => true,
             Self::SplitVote(split_vote) => {

@@ -27,12 +27,14 @@ pub(crate) struct TooSlow {
 }
 
 impl Facts<'_> {
-    /// Returns `None` if no link has a latency, or the server reaches no majority, or is one by itself.
+    /// Like [`Self::fastest_round_trip`], but `None` if no link has a latency.
     pub(crate) fn round_trip(&self, id: NodeId) -> Option<RoundTrip> {
+        self.view.network().has_latency().then(|| self.fastest_round_trip(id))?
+    }
+
+    /// Returns `None` if the server reaches no majority, or is one by itself.
+    pub(super) fn fastest_round_trip(&self, id: NodeId) -> Option<RoundTrip> {
         let network = self.view.network();
-        if !network.has_latency() {
-            return None;
-        }
         let reached = self.reach.tally(id);
         if reached.of(NodeSet::from_iter([id])).is_enough() {
             return None;

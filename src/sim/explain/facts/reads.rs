@@ -2,11 +2,11 @@
 
 use super::Facts;
 use crate::raft::ids::{Index, NodeId, RequestId, Term};
-use crate::raft::node::Tally;
 use crate::raft::node::event::ReadHold;
+use crate::raft::node::{NoLease, Tally};
 use crate::raft::transport::Message;
 use crate::sim::cluster::event::{ClusterEvent, Fact, MessageSummary};
-use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
 
 /// How many of a server's waiting reads are looked at. Finding what one waits for takes a pass over the others.
 const READS_SEARCHED_MAX: usize = 64;
@@ -47,7 +47,7 @@ pub(crate) enum IndexStage {
     Lost,
 }
 
-impl Facts<'_> {
+impl<'a> Facts<'a> {
     /// What the newest of the reads at running servers waits for. An older one may be stuck for good.
     pub(crate) fn read_wait(&self) -> Option<ReadWait> {
         let running = self.view.nodes().filter(|node| node.is_running());
@@ -98,6 +98,23 @@ impl Facts<'_> {
         }
     }
 
+    /// A server that would still answer a read by its lease, and the one that leads instead.
+    pub(crate) fn outlived_lease(&self) -> Option<(NodeView<'a>, NodeView<'a>)> {
+        let holder = self.view.node(self.lease_holder()?)?;
+        Some((holder, self.leader.filter(|it| it.id() != holder.id())?))
+    }
+
+    /// The leader, the length of a lease, and the shortest round trip to a majority, if that is too long for it to get one.
+    pub(crate) fn too_slow_for_lease(&self) -> Option<(NodeId, u64, u64)> {
+        let leader = self
+            .leader
+            .filter(|it| it.clock_rate() == NORMAL_CLOCK_RATE && self.view.rules().all_hold())?;
+        let raft = leader.raft().filter(|it| it.check_lease() == Err(NoLease::RunOut))?;
+        let (length, round_trip) =
+            (raft.settings().lease_ticks(), self.fastest_round_trip(leader.id())?.ticks.0);
+        (round_trip >= length).then_some((leader.id(), length, round_trip))
+    }
+
     /// The running leader that would answer a read by its lease now. Of several, the one with the lowest term, whose answer
     /// may be stale.
     pub(crate) fn lease_holder(&self) -> Option<NodeId> {
@@ -127,6 +144,24 @@ pub(crate) fn reads_held_by<'a>(
             Some((read, hold?))
         })
     })
+}
+
+/// The last round that a majority has answered is too old for a leader's lease.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct LeaseEnd {
+    pub(crate) leader: NodeId,
+    term: Term,
+}
+
+impl LeaseEnd {
+    pub(crate) fn all(view: ClusterView<'_>) -> impl Iterator<Item = Self> {
+        let has_ended = |node: &NodeView<'_>| {
+            node.raft().is_some_and(|it| it.check_lease() == Err(NoLease::RunOut))
+        };
+        view.nodes()
+            .filter(has_ended)
+            .map(|node| Self { leader: node.id(), term: node.hard_state().term })
+    }
 }
 
 /// A reply in flight that a waiting read still needs.

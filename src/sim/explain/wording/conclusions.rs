@@ -1,12 +1,13 @@
 //! Puts a [`Conclusion`] into words.
 
+use super::reads::missing_lease;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::Tally;
 use crate::raft::node::event::words::{entries, joined};
 use crate::raft::text::number_word;
 use crate::sim::cluster::ClusterView;
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest, SplitVote};
-use crate::sim::explain::facts::reads::Confirmation;
+use crate::sim::explain::facts::reads::{Confirmation, LeaseEnd};
 use std::cmp::Reverse;
 
 /// The wording of a conclusion.
@@ -28,6 +29,7 @@ impl Conclusion {
             Self::Conflict(conflict) => describe_conflict(conflict, followers),
             Self::SplitVote(split_vote) => describe_split_vote(split_vote, holds),
             Self::Confirmation(reply) => describe_confirmation(*reply, followers),
+            Self::LeaseEnd(end) => describe_lease_end(*end, holds, now),
         };
         words.explanation.take_if(|_| !holds);
         words
@@ -110,6 +112,17 @@ fn describe_confirmation(reply: Confirmation, followers: NodeSet) -> ConclusionW
             "{subject} knew of no term after {term} when {leader}'s heartbeat arrived."
         )),
         needs_explanation: false,
+    }
+}
+
+fn describe_lease_end(end: LeaseEnd, holds: bool, now: ClusterView<'_>) -> ConclusionWords {
+    let leader = end.leader;
+    let reason = now.node(leader).and_then(missing_lease);
+    ConclusionWords {
+        sentence: format!("{leader} {} no lease", have(1, holds)),
+        explanation: reason
+            .map(|(_, reason)| format!("It must not answer a read at once, because {reason}.")),
+        needs_explanation: true,
     }
 }
 

@@ -21,12 +21,10 @@ pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: 
             _ => sentences.truncate(1),
         }
         sentences.extend(describe_wait(wait));
+    } else if let Some(problem) = describe_lease_problem(facts) {
+        sentences.truncate(1);
+        sentences.push(problem);
     } else if let Some(leader) = facts.lease_holder() {
-        if let Some(newer) = facts.leader.filter(|it| it.id() != leader) {
-            sentences.truncate(1);
-            sentences.push(format!("{leader} still has a lease, although {} leads.", newer.id()));
-            return;
-        }
         if matches!(
             situation,
             Situation::Led { news: LeaderNews::Agreed | LeaderNews::Idle, .. }
@@ -36,6 +34,18 @@ pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: 
         }
         sentences.push(format!("{leader} has a lease, so it answers reads at once."));
     }
+}
+
+/// The sentence about a lease that has outlived its leadership, or that the leader cannot get.
+pub(crate) fn describe_lease_problem(facts: &Facts<'_>) -> Option<String> {
+    if let Some((holder, leader)) = facts.outlived_lease() {
+        return Some(format!("{} still has a lease, although {} leads.", holder.id(), leader.id()));
+    }
+    let (leader, length, round_trip) = facts.too_slow_for_lease()?;
+    Some(format!(
+        "{leader} has no lease: one lasts {}, and a round trip at least {round_trip}.",
+        ticks(length)
+    ))
 }
 
 fn describe_wait(wait: ReadWait) -> Vec<String> {

@@ -4,7 +4,7 @@
 
 use super::latency::{describe_round_trip, describe_slow_candidate, describe_write_time};
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
-use super::reads::add_reads;
+use super::reads::{add_reads, describe_lease_problem};
 use super::removed::describe_suffix;
 use super::{Circumstances, FORGOTTEN};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
@@ -67,6 +67,23 @@ pub(crate) fn sentences(
             .insert(index, format!("There are {} leaders: {}.", leaders.len(), joined(leaders)));
     }
     sentences
+}
+
+/// The one of the [`sentences`] that says what delays or clocks lead to, if there is one.
+pub(crate) fn describe_timing(facts: &Facts<'_>, situation: Situation<'_>) -> Option<String> {
+    if facts.read_wait().is_some() {
+        return None;
+    }
+    describe_lease_problem(facts).or_else(|| match situation {
+        Situation::Disturbed { disturbance: Disturbance::SlowRoundTrip(round_trip), .. } => {
+            Some(format!("A {round_trip}."))
+        }
+        Situation::Candidate { node, .. } => describe_slow_candidate(facts, node),
+        Situation::Led { news: LeaderNews::Agreed | LeaderNews::Idle, .. } => {
+            describe_write_time(facts)
+        }
+        _ => None,
+    })
 }
 
 fn describe_situation(

@@ -64,17 +64,16 @@ fn sentences(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<S
     situation::sentences(&context, situation, naming)
 }
 
-/// The sentences about a failed election or conflicting logs, for the presenter view, which has no Now pane.
+/// The sentences about a failed election, conflicting logs or timing, for the presenter view, which has no Now pane.
 pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
+    if !is_wanted(view) {
+        return Vec::new();
+    }
     match situation(view) {
         situation @ (Situation::SplitVote { .. }
         | Situation::Defeat { .. }
-        | Situation::Diverged(_))
-            if is_wanted(view) =>
-        {
-            sentences(view, situation, Naming::Commands)
-        }
-        _ => Vec::new(),
+        | Situation::Diverged(_)) => sentences(view, situation, Naming::Commands),
+        situation => Vec::from_iter(situation::describe_timing(&view.facts, situation)),
     }
 }
 

@@ -1,16 +1,21 @@
 //! The keys that the Now pane offers. They always stand in the same order: those that move through time, and then a write,
 //! a crash or a restart, and a split or a heal. They lead to writes on both sides of a split, and to a repair.
 
+use crate::raft::command::Command;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::Payload;
+use crate::raft::log::wire::decode_command;
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
+use crate::sim::cluster::action::{Action, Request, RequestTarget};
 use crate::sim::explain::facts::conclusions::Rest;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::situation::Situation;
 use crate::sim::explain::facts::topics::Topic;
 use crate::sim::explain::why::ahead::Suggestion;
+use crate::sim::play::Instruction;
+use crate::sim::play::print::statement_text;
 use crate::tui::cluster_panes::logs::{self, TableKind};
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
@@ -202,6 +207,9 @@ pub(super) fn unrepaired_server(view: &View<'_>) -> Option<NodeId> {
 
 /// The offers that act on the cluster.
 fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
+    if let Some((holder, leader)) = view.facts.outlived_lease() {
+        return Vec::from_iter(next_step_to_stale_read(view, holder, leader));
+    }
     match situation {
         Situation::Disturbed { disturbance, .. } => match disturbance {
             Disturbance::SlowRoundTrip(round_trip) => {
@@ -321,6 +329,24 @@ fn next_step_to_conflict<'a>(
         return heal(view);
     }
     write_unless_committing(view, successor?)
+}
+
+/// The next step towards a stale read: a write at the leader, and then a read of its key by the old leader's lease.
+fn next_step_to_stale_read(
+    view: &View<'_>,
+    holder: NodeView<'_>,
+    leader: NodeView<'_>,
+) -> Option<Offer> {
+    let applied =
+        leader.log().entry(leader.applied_index()).filter(|it| it.index > holder.applied_index());
+    if let Some(Payload::Command(bytes)) = applied.map(|it| it.payload)
+        && let Ok(Command::Set { key, .. } | Command::Delete { key }) = decode_command(bytes)
+    {
+        let read =
+            Action::Submit(RequestTarget::Node(holder.id()), Request::Read { key: key.into() });
+        return Some(Offer::statement(&statement_text(&Instruction::act(read).into())));
+    }
+    write_unless_committing(view, leader)
 }
 
 fn write_unless_committing(view: &View<'_>, leader: NodeView<'_>) -> Option<Offer> {

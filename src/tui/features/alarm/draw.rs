@@ -1,5 +1,6 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
+use crate::tui::feed::caption::remark_on_stale_answer;
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
@@ -23,6 +24,12 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
     let mut sheet = Sheet { is_alarm: true, ..Sheet::titled(name) };
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
+        let feed = view.simulation.feed();
+        let event =
+            feed.get(feed.position_of(violation.event)).filter(|it| it.id == violation.event);
+        if let Some(remark) = event.and_then(|it| remark_on_stale_answer(view.row_context(), it)) {
+            sheet.text(remark);
+        }
     }
     if view.ui.alarm.open.as_ref().is_some_and(|alarm| alarm.has_cancelled_command) {
         sheet.text("Your command has ended early.");

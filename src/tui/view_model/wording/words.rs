@@ -333,7 +333,7 @@ fn stuck_entry_text(
     }
 }
 
-/// Describes a pending read by how many other voters have confirmed the leader: `waits: has 1 reply, needs 2`.
+/// Describes a pending read by how many voters have confirmed the leader: `waits: confirmed by 1 of 5, needs 3`.
 fn pending_read_text(view: &View<'_>, node: NodeView<'_>, hold: ReadHold) -> String {
     let replies = match hold {
         ReadHold::Index { leader } => return format!("waits for {leader}'s read index"),
@@ -344,12 +344,8 @@ fn pending_read_text(view: &View<'_>, node: NodeView<'_>, hold: ReadHold) -> Str
     let Some(replies) = replies else {
         return "waits for a commit".to_owned();
     };
-    if replies.is_joint() {
-        return format!("waits: confirmed by {replies}");
-    }
-    let replies = replies.of_others();
-    let received = count(replies.counted().len() as u64, "reply", "replies");
-    format!("waits: has {received}{}", needs_text(view, replies))
+    let needs = if replies.is_joint() { String::new() } else { needs_text(view, replies) };
+    format!("waits: confirmed by {replies}{needs}")
 }
 
 /// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `server` took the request.

@@ -70,6 +70,9 @@ impl FinishedStep<'_> {
         if let Some(split_vote) = self.rule(key_events).new_split_vote(self.moment.steps) {
             self.push(key_events, first, Kind::SplitVote, Some(Conclusion::SplitVote(split_vote)));
         }
+        if let Some(end) = self.rule(key_events).new_lease_end() {
+            self.push(key_events, first, Kind::Other, Some(Conclusion::LeaseEnd(end)));
+        }
         if !was_at_rest && let Some(rest) = Rest::of(self.run.view()) {
             self.push(key_events, first, Kind::Rest, Some(Conclusion::Rest(rest)));
         }

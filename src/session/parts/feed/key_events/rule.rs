@@ -14,7 +14,7 @@ use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, Outcome, RequestId};
 use crate::sim::cluster::{NodeView, Step, looks_like_load};
 use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, SplitVote};
-use crate::sim::explain::facts::reads::Confirmation;
+use crate::sim::explain::facts::reads::{Confirmation, LeaseEnd};
 use crate::sim::explain::mentions::sender;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::play::Run;
@@ -184,6 +184,17 @@ impl Rule<'_> {
         let is_shown =
             shown.any(|it| matches!(it, Conclusion::Confirmation(it) if *it == confirmation));
         (!is_shown).then_some(confirmation)
+    }
+
+    /// Returns a lease that has ended for the first time in its term. On slow links, it may end after every round.
+    pub(super) fn new_lease_end(&self) -> Option<LeaseEnd> {
+        let view = self.run.view();
+        let is_new = |end: &LeaseEnd| {
+            let mut shown =
+                self.recent_with_conclusions().filter_map(|it| it.conclusion.as_deref());
+            !shown.any(|it| matches!(it, Conclusion::LeaseEnd(it) if it == end))
+        };
+        view.setup().node.lease.then(|| LeaseEnd::all(view).find(is_new))?
     }
 
     /// Returns the split vote that the step with this count has completed.

@@ -1,5 +1,6 @@
 //! The sentences of Now about reads. They may follow others, so the judges count the numbers from the end.
 
+use super::super::super::leases;
 use super::super::super::state::{Body, FollowerRead, IndexReply, Server, Spec, WaitingRead};
 use super::{Judge, Moment, actions};
 use granary::cluster::event::Outcome;
@@ -77,8 +78,17 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
     }),
 ];
 
-/// Sentences about a leader that is no longer a voter, or whose joint configuration the Members pane does not show.
+/// Sentences about a leader that is far from all others or no longer a voter, or whose joint configuration the Members pane does not show.
 pub(super) const RARE_SENTENCES: &[(&str, Judge)] = &[
+    ("sN has no lease: one lasts N ticks, and a round trip at least N", |m, n| {
+        let [.., leader, length, round_trip] = *n else { return false };
+        let is_confirmed =
+            |line: &str| answers(m, line).iter().any(|it| matches!(it, Outcome::Seen { .. }));
+        leases::lease(m.s(leader)).is_none()
+            && leases::length(m.s(leader)) == length
+            && length <= round_trip
+            && !is_confirmed(&format!("read s{leader} x; tick {}", round_trip - 1))
+    }),
     ("sN has N confirmation", |m, n| {
         let confirmers = confirmers(m, n);
         confirmers.len() == 1 && confirmers != [n[n.len() - 2]]
@@ -94,17 +104,25 @@ pub(super) const RARE_SENTENCES: &[(&str, Judge)] = &[
     }),
 ];
 
-fn answers_by_lease(m: &Moment<'_>, id: u64) -> bool {
+/// The answers to the requests that these statements make, on a copy.
+fn answers(m: &Moment<'_>, line: &str) -> Vec<Outcome> {
     let (mut cluster, mut buffer) = (m.run.view().fork(), EventBuffer::default());
-    for read in actions(m.simulation, &format!("read s{id} x")) {
-        cluster.act(&read, &mut buffer).expect("a read can be sent");
+    for action in actions(m.simulation, line) {
+        cluster.act(&action, &mut buffer).expect("a read can be sent");
     }
-    buffer.events.iter().any(|event| match &event.fact {
-        Fact::Answered { outcome: Outcome::Seen { proof, .. }, .. } => {
-            // Without `reads-are-current`, a leader does not even look at its lease.
-            proof
-                .map_or(!m.truth.rules.all_hold(), |it| matches!(it.basis, ReadBasis::Lease { .. }))
-        }
+    let last_request = m.run.view().last_request();
+    let answers = buffer.events.into_iter().filter_map(|event| match event.fact {
+        Fact::Answered { request, outcome } if request > last_request => Some(outcome),
+        _ => None,
+    });
+    answers.collect()
+}
+
+fn answers_by_lease(m: &Moment<'_>, id: u64) -> bool {
+    answers(m, &format!("read s{id} x")).iter().any(|outcome| match outcome {
+        // Without `reads-are-current`, a leader does not even look at its lease.
+        Outcome::Seen { proof, .. } => proof
+            .map_or(!m.truth.rules.all_hold(), |it| matches!(it.basis, ReadBasis::Lease { .. })),
         _ => false,
     })
 }
