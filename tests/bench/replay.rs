@@ -5,22 +5,25 @@
 //! walk through each built-in play. Words after `--` select the sequences whose name contains one of them. With
 //! `--frames`, the frames and the saved texts are printed in full.
 //!
-//! The window runs on a [`Device`] whose clock stands still while it works, so the machine's speed does not matter.
+//! The window runs on a [`Screen`] whose clock stands still while it works, so the machine's speed does not matter.
+
+#[path = "inputs.rs"]
+mod inputs;
+#[path = "screen.rs"]
+mod screen;
 
 use granary::hash::hash_of;
 use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::saved::saving::whole_text;
-use granary::session::{
-    At, CHALLENGES, LESSONS, LessonProgress, OpenPlay, ShippedPlay, Simulation, all_shipped,
-};
-use granary::tui::features::saving::ExportError;
-use granary::tui::frontends::window::{Device, Window};
+use granary::session::{CHALLENGES, LESSONS, ShippedPlay, Simulation, all_shipped};
+use granary::tui::frontends::window::Window;
 use granary::tui::state::App;
-use granary::tui::toolkit::input::{Input, Key, KeyCode, name};
+use granary::tui::toolkit::input::{Input, Key, name};
+use inputs::{LINES, NAMED_KEYS, PHRASES, key_named};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use std::collections::BTreeMap;
+use screen::Screen;
 use std::panic::catch_unwind;
 
 type Size = (u16, u16);
@@ -37,107 +40,6 @@ const WALK_KEYS_MAX: usize = 400;
 /// The microseconds between two inputs, and those of a longer wait.
 const INPUT_TIME: u64 = 250_000;
 const WAIT_TIME: u64 = 900_000;
-
-/// Keys that are written by name in [`PHRASES`]. Any other word there is a character.
-const NAMED_KEYS: [KeyCode; 16] = [
-    KeyCode::Char(' '),
-    KeyCode::Enter,
-    KeyCode::Esc,
-    KeyCode::Tab,
-    KeyCode::BackTab,
-    KeyCode::Backspace,
-    KeyCode::Delete,
-    KeyCode::Up,
-    KeyCode::Down,
-    KeyCode::Left,
-    KeyCode::Right,
-    KeyCode::Home,
-    KeyCode::End,
-    KeyCode::PageUp,
-    KeyCode::PageDown,
-    KeyCode::Function(1),
-];
-
-/// Keys that belong together, and that chance would rarely put in this order. `wait` lets time pass, and `#` is a digit.
-const PHRASES: &str = "n | n n | n n n n | N | PgDn wait wait | s s s | e e e | E | b | u | u U | u u O | . . | R | \
-    space wait wait wait | space wait x wait wait space | + space wait wait - | # x | r | # t e e | # i | H | # P | # J J | \
-    a s s | Tab Down d | Tab Down Enter Enter | Tab D o > | < # | # < # | A Down Down Enter | A # Esc | w Down Enter | \
-    Enter Down Esc | [ [ ] | Tab Tab Up Up w | Right Enter | F | K Down | z | z Down z | v | V | V n v | V z | T | Z | y | \
-    ? Down Tab | ? l o g Down Enter | L Down Enter | L # Enter | L PgDn Down Enter | B Down c Enter | Y Down Enter | \
-    ! Down Enter | S Down space | X Down Enter | X n n Esc | I Down # Enter | I Backspace Ctrl-Z Ctrl-O Esc | \
-    I Down Backspace Enter Down Enter | : Up Enter | : c r Tab Enter | W Enter | b n | c n | Down Enter | ? ? | 0 | Esc";
-
-/// Lines for the prompt that their first character opens. `#` is a digit.
-const LINES: &[&str] = &[
-    "cx=#",
-    "ccity=paris#",
-    "p12|345",
-    "p1|23",
-    "mhere",
-    "'here",
-    "fs#",
-    "/vote",
-    ":elect s#; settle",
-    ":elect s#; settle; submit a=# b=2; settle",
-    ":elect s1; settle; isolate s1; submit s1 pet=cat; elect s2; settle; submit s2 pet=dog",
-    ":heal; tick 9",
-    ":tick #0",
-    ":crash leader; tick 30",
-    ":restart all",
-    ":snapshot s#",
-    ":add s6; tick 5",
-    ":remove s#",
-    ":transfer s#",
-    ":wipe s#",
-    ":set loss 20",
-    ":set prevote on",
-    ":note \"Look here.\"",
-    ":expect leaders = 1",
-    ":break one-vote-per-term; elect s1; elect s2; settle",
-    ":break majority; isolate s1; elect s1; elect s2; settle",
-    ":be s#",
-    ":be s2; elect s1; tick 9",
-    ":be nobody",
-    ":chaos",
-    ":chaos on",
-    ":chaos off",
-    ":find leaders >= 1 max 2000",
-    ":find s# commit >= 1 max 2000",
-    ":why",
-    ":why s#",
-    ":why leader s#",
-    ":why commit #",
-    ":why nothing",
-    ":why what if crash s#",
-    ":filter commit",
-    ":filter off",
-    ":goto #",
-    ":goto -#",
-    ":help election",
-    ":lessons",
-    ":lesson #",
-    ":challenge #",
-    ":figure #",
-    ":practice #",
-    ":logs 1 1 2 / 1 1 / 1",
-    ":logs 1 1 # / 1 2 2 2 / 1 3",
-    ":new",
-    ":new cluster #",
-    ":textbook",
-    ":textbook off",
-    ":plan",
-    ":rules",
-    ":safety",
-    ":speed 2",
-    ":theme light",
-    ":save run",
-    ":save run",
-    ":save picture.svg",
-    ":open run.play",
-    ":open lecture",
-    ":reload",
-    ":elct s1",
-];
 
 /// What may have happened in a cluster before the random inputs begin.
 const OPENINGS: &[&str] = &[
@@ -396,104 +298,5 @@ impl<'a> Replay<'a> {
         }
         println!("{} sessions {:016x}", self.name, device.output_hash);
         session
-    }
-}
-
-fn key_named(word: &str) -> Key {
-    if let Ok(character) = word.parse() {
-        return Key::char(character);
-    }
-    let mut keys = NAMED_KEYS.map(Key::plain).into_iter().chain(('a'..='z').map(Key::ctrl));
-    keys.find(|key| name(*key) == word).expect("a key has this name")
-}
-
-/// A screen, a clock and files, all in memory.
-#[derive(Default)]
-struct Screen {
-    buffer: Buffer,
-    now: u64,
-    files: BTreeMap<String, String>,
-    /// The hash of everything that has left the window, except for frames.
-    output_hash: u64,
-    is_verbose: bool,
-    is_at_end_of_play: bool,
-    shows_page: bool,
-}
-
-impl Screen {
-    fn record(&mut self, what: &str, text: &str) {
-        self.output_hash = hash_of((self.output_hash, what, text));
-        if self.is_verbose {
-            println!("{what}: {text}");
-        }
-    }
-}
-
-impl Device for Screen {
-    type Ending = ();
-
-    fn now(&self) -> u64 {
-        self.now
-    }
-    fn area(&self) -> Rect {
-        self.buffer.area
-    }
-    fn has_input(&mut self) -> bool {
-        false
-    }
-    fn stood_still(&self) -> bool {
-        false
-    }
-    fn paint(&mut self, paint: impl FnOnce(&mut Buffer)) {
-        self.buffer.reset();
-        paint(&mut self.buffer);
-    }
-    fn show(&mut self, app: &mut App) -> Result<(), ()> {
-        let simulation = &mut app.simulation;
-        if let Some(change) = simulation.take_file_change() {
-            self.record("session", &format!("{change:?}"));
-        }
-        self.shows_page = simulation.page().is_some();
-        self.is_at_end_of_play =
-            simulation.play().is_some_and(|(open, next)| next == open.play.statements.len());
-        Ok(())
-    }
-    fn forget(&mut self) {
-        self.record("redraw", "");
-    }
-    fn suspend(&mut self) -> Result<(), &'static str> {
-        self.record("suspend", "");
-        Ok(())
-    }
-    fn set_mouse(&mut self, on: bool) {
-        self.record("mouse", &on.to_string());
-    }
-    fn copy(&mut self, text: &str) -> Result<(), String> {
-        self.record("copy", text);
-        Ok(())
-    }
-    fn existing_file(&mut self, name: &str) -> Option<Vec<u8>> {
-        self.files.get(name).cloned().map(String::into_bytes)
-    }
-    fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError> {
-        if self.files.contains_key(name) && !overwrite {
-            return Err(ExportError::Exists);
-        }
-        self.record(name, text);
-        self.files.insert(name.to_owned(), text.to_owned());
-        Ok(())
-    }
-    fn open(&mut self, name: &str) -> Result<Simulation, String> {
-        let text = self.files.get(name).ok_or_else(|| format!("there is no {name}"))?;
-        let play = parse_play(text).map_err(|error| error.to_string())?;
-        let mut simulation = Simulation::open(OpenPlay::named(name, play));
-        // A saved run can be opened at its start or at its end. Either should occur.
-        if text.len().is_multiple_of(2) {
-            simulation.open_at(At::End);
-        }
-        Ok(simulation)
-    }
-    fn note(&mut self, lesson: &str, progress: LessonProgress) {
-        self.record(lesson, &format!("{progress:?}"));
     }
 }
