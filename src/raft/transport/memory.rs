@@ -6,9 +6,9 @@
 use super::message::Envelope;
 use crate::raft::capacity::with_spare;
 use crate::raft::hash::{CachedHash, hash_of};
-use crate::raft::ids::Tick;
+use crate::raft::ids::{NodeId, Tick};
 use serde::Serialize;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 
 /// A message's number, from 1. Lost messages and duplicates get one too. Written `m17`.
@@ -56,6 +56,9 @@ pub struct MemTransport {
     count: usize,
     /// While `due_list` is `None`, no message is due later than this.
     latest_due: Tick,
+    /// The number of messages on each link that has any. Empty until [`Self::count_on_link`] needs it, because most runs
+    /// never come near a link's limit.
+    link_counts: BTreeMap<(NodeId, NodeId), usize>,
 }
 
 /// The due ticks and numbers of messages, sorted.
@@ -87,12 +90,16 @@ impl Clone for MemTransport {
             due_list: self.due_list.clone(),
             count: self.count,
             latest_due: self.latest_due,
+            link_counts: self.link_counts.clone(),
         }
     }
 }
 
 /// The most empty slots that never cause a compaction. More are tolerated until they outnumber the occupied slots.
 const EMPTY_SLOTS_TOLERATED: usize = 48;
+
+/// Up to this many messages are cheap to look at one by one.
+const SCANNED_MAX: usize = 64;
 
 impl MemTransport {
     pub fn len(&self) -> usize {
@@ -108,7 +115,7 @@ impl MemTransport {
     pub fn launch(&mut self, flight: InFlight) {
         let number = flight.number;
         let arrival = if flight.is_deliverable() { Some(flight.due) } else { None };
-        self.register_arrival(number, arrival);
+        self.register_arrival(number, &flight.envelope, arrival);
         self.slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
     }
 
@@ -121,7 +128,7 @@ impl MemTransport {
         sent: Tick,
         due: Tick,
     ) {
-        self.register_arrival(number, Some(due));
+        self.register_arrival(number, &envelope, Some(due));
         let slots = with_spare(&mut self.slots);
         let flight = InFlight { number, envelope, sent, due, held: false, waiting: false };
         slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
@@ -129,7 +136,12 @@ impl MemTransport {
 
     /// Counts a new message and records when it arrives. `arrival` is `None` if it is held up.
     #[inline(always)]
-    fn register_arrival(&mut self, number: MessageNumber, arrival: Option<Tick>) {
+    fn register_arrival(
+        &mut self,
+        number: MessageNumber,
+        envelope: &Envelope,
+        arrival: Option<Tick>,
+    ) {
         let is_highest = self.slots.last().is_none_or(|last| last.number < number);
         assert!(is_highest, "messages are numbered in the order of sending");
         match arrival {
@@ -138,6 +150,24 @@ impl MemTransport {
             _ => self.add_to_due_list(number, arrival),
         }
         self.count += 1;
+        if !self.link_counts.is_empty() {
+            add_to_count(&mut self.link_counts, envelope);
+        }
+    }
+
+    /// The number of messages in flight from one node to another.
+    #[doc(hidden)]
+    pub fn count_on_link(&mut self, from: NodeId, to: NodeId) -> usize {
+        if self.link_counts.is_empty() {
+            let envelopes = self.iter().map(|flight| &flight.envelope);
+            if self.count <= SCANNED_MAX {
+                return envelopes.filter(|it| (it.from, it.to) == (from, to)).count();
+            }
+            let mut counts = BTreeMap::new();
+            envelopes.for_each(|envelope| add_to_count(&mut counts, envelope));
+            self.link_counts = counts;
+        }
+        self.link_counts.get(&(from, to)).copied().unwrap_or(0)
     }
 
     pub fn get(&self, number: MessageNumber) -> Option<&InFlight> {
@@ -191,6 +221,11 @@ impl MemTransport {
             && let Some(flight) = &slot.flight
         {
             remove_sorted(list, (flight.due, flight.number));
+        }
+        if !self.link_counts.is_empty()
+            && let Some(flight) = &slot.flight
+        {
+            remove_from_count(&mut self.link_counts, &flight.envelope);
         }
         slot.flight = None;
         self.count -= 1;
@@ -262,6 +297,10 @@ impl MemTransport {
 
     /// The first deliverable message with a higher number.
     pub fn first_deliverable_after(&self, number: MessageNumber) -> Option<&InFlight> {
+        // Thousands of messages that are held up may come before a few that are not.
+        if let Some(list) = self.due_list.as_ref().filter(|list| list.len() <= SCANNED_MAX) {
+            return self.get(list.iter().map(|(_, it)| *it).filter(|it| *it > number).min()?);
+        }
         let from = self.slots.partition_point(|slot| slot.number <= number);
         let mut later_flights =
             self.slots.iter().skip(from).filter_map(|slot| slot.flight.as_ref());
@@ -341,6 +380,18 @@ impl MemTransport {
     fn due_list_keys(&self) -> impl Iterator<Item = (Tick, MessageNumber)> {
         let deliverable = self.iter().filter(|flight| flight.is_deliverable());
         deliverable.map(|flight| (flight.due, flight.number))
+    }
+}
+
+fn add_to_count(counts: &mut BTreeMap<(NodeId, NodeId), usize>, envelope: &Envelope) {
+    *counts.entry((envelope.from, envelope.to)).or_default() += 1;
+}
+
+fn remove_from_count(counts: &mut BTreeMap<(NodeId, NodeId), usize>, envelope: &Envelope) {
+    let link = (envelope.from, envelope.to);
+    match counts.get_mut(&link) {
+        Some(count @ 2..) => *count -= 1,
+        _ => _ = counts.remove(&link),
     }
 }
 

@@ -333,15 +333,10 @@ impl Network {
     /// Whether the envelope's link is full.
     ///
     /// A link can be full only if the total in flight reaches its limit, so the per-link count is rarely needed.
-    fn is_link_full(&self, envelope: &Envelope) -> bool {
+    fn is_link_full(&mut self, envelope: &Envelope) -> bool {
         let limit = usize::try_from(self.settings.link_queue_max).unwrap_or(usize::MAX);
-        if self.flights.len() < limit {
-            return false;
-        }
-        let on_same_link = self.flights.iter().filter(|flight| {
-            flight.envelope.from == envelope.from && flight.envelope.to == envelope.to
-        });
-        on_same_link.count() >= limit
+        self.flights.len() >= limit
+            && self.flights.count_on_link(envelope.from, envelope.to) >= limit
     }
 
     fn next_number(&mut self) -> MessageNumber {

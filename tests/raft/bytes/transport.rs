@@ -91,6 +91,32 @@ fn the_transport_behaves_like_a_map_by_message_number() {
             assert_eq!(mail.arrival_count(), free.len());
             assert!(mail.arrivals_from(1).eq(free.into_iter().skip(1)));
             assert!(mail.held_up().eq(held));
+            let mut later = plain.range(which + 1..).map(|(_, flight)| flight);
+            let first_free = later.find(|flight| flight.is_deliverable());
+            assert_eq!(mail.first_deliverable_after(MessageNumber(which)), first_free);
         }
     });
+}
+
+#[test]
+fn the_count_on_a_link_follows_while_it_fills_and_drains_twice() {
+    let mut mail = MemTransport::default();
+    let check = |mail: &mut MemTransport| {
+        for to in (1..=4).map(NodeId) {
+            let count = mail.iter().filter(|flight| flight.envelope.to == to).count();
+            assert_eq!(mail.count_on_link(NodeId(1), to), count);
+            assert_eq!(mail.clone().count_on_link(NodeId(1), to), count);
+        }
+        assert_eq!(mail.count_on_link(NodeId(2), NodeId(1)), 0);
+    };
+    for numbers in [1..=200, 201..=400] {
+        for number in numbers.clone() {
+            mail.launch(flight(number, 1 + number % 3, 0));
+            check(&mut mail);
+        }
+        for number in numbers {
+            mail.take(MessageNumber(number));
+            check(&mut mail);
+        }
+    }
 }

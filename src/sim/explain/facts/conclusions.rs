@@ -116,7 +116,9 @@ impl Rest {
             }
             servers.insert(node.id());
         }
-        if view.messages_in_flight().any(|flight| is_about_to_lose_entries(view, flight)) {
+        let mut due =
+            view.flights_by_arrival(0).take_while(|it| it.is_deliverable() && it.due <= view.now());
+        if due.any(|flight| is_about_to_lose_entries(view, flight)) {
             return None;
         }
         let is_noop = leader.log().entry(last.index).is_some_and(|it| it.payload == Payload::Noop);
@@ -166,12 +168,10 @@ fn awaits_reply(view: ClusterView<'_>, leader: NodeView<'_>, node: NodeView<'_>)
     is_awaited && node.syncs()
 }
 
-/// Whether a message has entries, and is due in this tick at a server that is down. If that server restarted first, it
+/// Whether a message that is due in this tick has entries for a server that is down. If that server restarted first, it
 /// would get entries that were sent while it was down.
 fn is_about_to_lose_entries(view: ClusterView<'_>, flight: &InFlight) -> bool {
-    flight.due <= view.now()
-        && flight.is_deliverable()
-        && matches!(flight.envelope.message.kind(), MessageKind::Append | MessageKind::Snapshot)
+    matches!(flight.envelope.message.kind(), MessageKind::Append | MessageKind::Snapshot)
         && view.node(flight.envelope.to).is_some_and(|node| !node.is_up())
 }
 
