@@ -81,21 +81,24 @@ fn compacted_entries(history: &History) -> Option<Vec<GivenEntry>> {
     let first_kept = |view: ClusterView<'_>| view.nodes().map(|it| it.log().first_index().0).max();
     let compacted = 1..first_kept(history.view())?;
     let mut found = BTreeMap::new();
-    let mut searches = vec![(0..history.here().steps, compacted.clone())];
-    while let Some((steps, indexes)) = searches.pop() {
+    // Each search has the run just before its steps, if that is known.
+    let mut searches = vec![(0..history.here().steps, compacted.clone(), None)];
+    while let Some((steps, indexes, start)) = searches.pop() {
         if steps.is_empty() || indexes.clone().all(|index| found.contains_key(&index)) {
             continue;
         }
         let middle = steps.start.midpoint(steps.end);
-        let run = history.run_at(Moment { steps: middle, ..history.here() }).ok()?;
+        let moment = Moment { steps: middle, ..history.here() };
+        let waypoint = history.waypoint_at(moment, start.as_ref()).ok()?;
+        let run = &waypoint.run;
         for node in run.view().nodes() {
             for entry in node.log().iter().take_while(|entry| entry.index <= node.commit_index()) {
                 found.entry(entry.index.0).or_insert_with(|| GivenEntry::of(entry));
             }
         }
         let boundary = first_kept(run.view())?.clamp(indexes.start, indexes.end);
-        searches.push((steps.start..middle, indexes.start..boundary));
-        searches.push((middle + 1..steps.end, boundary..indexes.end));
+        searches.push((steps.start..middle, indexes.start..boundary, start));
+        searches.push((middle + 1..steps.end, boundary..indexes.end, Some(waypoint)));
     }
     compacted.map(|index| found.remove(&index)).collect()
 }

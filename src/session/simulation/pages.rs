@@ -166,7 +166,7 @@ impl Simulation {
     /// Goes to a `mark` of the open play, even one that lies ahead. Returns whether there is such a mark.
     #[doc(hidden)]
     pub fn go_to_mark_of_play(&mut self, name: &str) -> Result<bool, TravelError> {
-        let Some(index) = self.story.marks(name).next() else {
+        let Some(&index) = self.story.marks(name).first() else {
             return Ok(false);
         };
         let furthest = self.story.furthest();

@@ -38,9 +38,7 @@ impl History {
 
     /// A copy of the run as it is at a moment.
     pub fn run_at(&self, moment: Moment) -> Result<Run, TravelError> {
-        let mut replay = self.replay_from_keyframe(moment)?;
-        replay.advance_to(moment.steps, &self.tree)?;
-        Ok(replay.run)
+        Ok(self.waypoint_at(moment, None)?.run)
     }
 }
 

@@ -9,6 +9,7 @@
 use super::keyframes::{KEYFRAME_WORK, KEYFRAMES_MIN, Keyframes};
 use super::travel::TravelError;
 use super::tree::{BranchId, HistoryRecord, Moment, PathRecord, RunSummary, Tree};
+use super::waypoint::Waypoint;
 use crate::raft::ids::Tick;
 use crate::sim::cluster::{Action, ClusterView, EventBuffer, PlanStatus, Setup};
 use crate::sim::play::run::Run;
@@ -25,6 +26,8 @@ const REMARK_LOOKBACK: usize = 1000;
 pub struct History {
     pub(super) tree: Tree,
     pub(super) keyframes: Keyframes,
+    /// The run shortly before the moment that the last long replay led to.
+    pub(super) waypoint: Option<Box<Waypoint>>,
     pub(super) present: Run,
     pub(super) here: Moment,
     pub(super) in_progress: Option<ActiveInstruction>,
@@ -91,6 +94,7 @@ impl History {
             begins_late,
             tree: Tree::default(),
             keyframes,
+            waypoint: None,
             present,
             here: Moment::default(),
             in_progress: None,
@@ -358,8 +362,12 @@ impl History {
         if !self.has_future() {
             return None;
         }
-        let mut candidates = std::iter::once(self.here.branch).chain(self.tree.branch_ids());
-        candidates.find(|branch| self.continues_with(*branch, instruction))
+        if self.continues_with(self.here.branch, instruction) {
+            return Some(self.here.branch);
+        }
+        let mut candidates = self.tree.candidates_for(self.here, instruction);
+        candidates.sort_unstable();
+        candidates.into_iter().find(|branch| self.continues_with(*branch, instruction))
     }
 
     /// Whether a branch leads through the present moment, and has this instruction next.

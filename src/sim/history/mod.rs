@@ -33,6 +33,7 @@ pub mod travel;
 #[doc(hidden)]
 pub mod tree;
 mod violations;
+mod waypoint;
 
 pub use compare::Difference;
 pub(crate) use history::ReturnMark;
@@ -40,3 +41,4 @@ pub use history::{History, Remark};
 pub use spelling::PathInstruction;
 pub use travel::{Stop, TravelError};
 pub use tree::{BranchId, Moment, PathRecord, RunSummary, Tree};
+pub(crate) use waypoint::Waypoint;

@@ -5,6 +5,7 @@
 
 use super::history::History;
 use super::tree::{BranchId, Moment, PathRecord, RunSummary, Tree};
+use super::waypoint::WAYPOINT_STEPS;
 use crate::raft::ids::Tick;
 use crate::sim::cluster::event::{ClusterEvent, EventId};
 use crate::sim::cluster::{EventBuffer, PlanStatus, Step, StepOutcome, TraceHash};
@@ -147,7 +148,7 @@ impl History {
         if !branch_exists || target.steps > self.tree.len(target.branch) {
             return Err(TravelError::NoSuchMoment);
         }
-        let mut replay = self.replay_towards(target)?;
+        let mut replay = self.approach(target)?;
         replay.advance_to(target.steps, &self.tree)?;
         self.set_present(replay);
         Ok(())
@@ -188,7 +189,7 @@ impl History {
             return self.undo_start_over();
         };
         let steps = if record.is_by_tick {
-            self.previous_stop(Stop::TickEnd)?.max(record.start)
+            record.start.max(self.previous_stop(Stop::TickEnd)?)
         } else {
             self.start_of_undo_group(record)
         };
@@ -328,7 +329,12 @@ impl History {
     }
 
     /// The step count of the last stop of a kind before the present, or 0. The present must not be the start.
-    fn previous_stop(&self, stop: Stop) -> Result<u64, TravelError> {
+    fn previous_stop(&mut self, stop: Stop) -> Result<u64, TravelError> {
+        // Finding the stop and going there are two replays, which can share most of their way.
+        self.approach(Moment {
+            steps: self.here.steps.saturating_sub(WAYPOINT_STEPS / 2),
+            ..self.here
+        })?;
         let one_step_back = Moment { steps: self.here.steps - 1, ..self.here };
         let position = self.last_stop(one_step_back, stop)?;
         Ok(position.map_or(0, |position| position.steps))
@@ -365,24 +371,6 @@ impl History {
     /// A replay from the present along `branch`, which must lead through the present moment.
     fn replay_from_present(&self, branch: BranchId) -> PathReplay {
         PathReplay::from((Moment { branch, ..self.here }, &self.present))
-    }
-
-    /// A replay from the present if the target lies ahead and no keyframe is nearer; otherwise from the nearest keyframe.
-    fn replay_towards(&self, target: Moment) -> Result<PathReplay, TravelError> {
-        let keyframe = self.keyframes.nearest(target, &self.tree);
-        let (keyframe_moment, keyframe_run) = keyframe.ok_or(TravelError::NoSuchMoment)?;
-        let is_present_nearer = (keyframe_moment.steps..=target.steps).contains(&self.here.steps)
-            && self.tree.passes(target.branch, self.here);
-        if is_present_nearer {
-            Ok(self.replay_from_present(target.branch))
-        } else {
-            Ok(PathReplay::from((keyframe_moment, keyframe_run)))
-        }
-    }
-
-    pub(super) fn replay_from_keyframe(&self, target: Moment) -> Result<PathReplay, TravelError> {
-        let nearest = self.keyframes.nearest(target, &self.tree);
-        nearest.map(PathReplay::from).ok_or(TravelError::NoSuchMoment)
     }
 }
 

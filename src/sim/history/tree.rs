@@ -5,9 +5,12 @@
 //! instruction that was stopped, or that a branch forks from midway, simply has fewer steps on that path. Moments do
 //! not depend on record boundaries, so many ticks can be merged into one record.
 
+use crate::raft::hash::hash_of;
 use crate::raft::ids::Tick;
 use crate::sim::cluster::{Action, TraceHash};
 use crate::sim::play::statement::Instruction;
+use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// A branch's number, in order of creation from 0.
@@ -130,6 +133,10 @@ impl PathRecord<'_> {
 struct BranchRecords {
     /// The moment at which this branch leaves its parent; `None` for the root.
     fork: Option<Moment>,
+    /// The number of its ancestors.
+    depth: usize,
+    /// An ancestor to skip to, chosen as in a skew-binary list, so that any ancestor is found in logarithmic time.
+    skip: BranchId,
     /// The run's state at the fork.
     summary_at_fork: RunSummary,
     /// The records after the fork.
@@ -139,12 +146,23 @@ struct BranchRecords {
 #[derive(Clone, Debug)]
 pub struct Tree {
     branches: Vec<BranchRecords>,
+    /// All branches except the root, by their forks.
+    forks: BTreeSet<(Moment, BranchId)>,
+    /// The same by their forks and the [`lookup_key`] of their first instructions. It may also have instructions that were
+    /// stopped before their first step.
+    first_instructions: BTreeSet<(Moment, u64, BranchId)>,
+    record_count: usize,
 }
 
 impl Default for Tree {
     /// A single, empty branch.
     fn default() -> Self {
-        Self { branches: vec![BranchRecords::default()] }
+        Self {
+            branches: vec![BranchRecords::default()],
+            forks: BTreeSet::new(),
+            first_instructions: BTreeSet::new(),
+            record_count: 0,
+        }
     }
 }
 
@@ -161,7 +179,7 @@ impl Tree {
 
     /// How many records there are on all branches.
     pub fn record_count(&self) -> usize {
-        self.branches.iter().map(|branch| branch.records.len()).sum()
+        self.record_count
     }
 
     /// The moment at which a branch forks off; `None` for the first branch.
@@ -183,15 +201,9 @@ impl Tree {
         if steps >= self.len(branch) {
             return None;
         }
-        // Climb to the branch that owns the step, and remember where the path leaves that branch.
-        let mut owner = &self.branches[branch.0];
-        let mut exit = None;
-        while let Some(fork) = owner.fork
-            && steps < fork.steps
-        {
-            exit = Some(Boundary { steps: fork.steps, summary: owner.summary_at_fork });
-            owner = &self.branches[fork.branch.0];
-        }
+        let (owner, child) = self.climb(Moment { branch, steps: steps + 1 });
+        let owner = &self.branches[owner.0];
+        let exit = child.map(|child| self.branches[child.0].start_of(0));
         let index = owner.records.partition_point(|record| record.end <= steps);
         let record = owner.records.get(index)?.on_path(owner.start_of(index));
         if let Some(exit) = exit
@@ -251,7 +263,11 @@ impl Tree {
 
     /// Whether the path of a branch leads through a moment.
     pub fn passes(&self, branch: BranchId, moment: Moment) -> bool {
-        branch == moment.branch || moment.steps <= self.shared(branch, moment.branch)
+        if branch == moment.branch {
+            return true;
+        }
+        let owned = self.owner(moment);
+        moment.steps <= self.len(owned.branch) && self.owner(Moment { branch, ..moment }) == owned
     }
 
     /// Finds the last record on a branch's path that ends at or before `tick`, and returns the step count at its end.
@@ -276,61 +292,100 @@ impl Tree {
 
     /// All branches in depth-first order, earlier forks first, each with its depth.
     pub fn in_order(&self) -> Vec<(BranchId, usize)> {
-        let mut order = Vec::new();
-        self.visit(BranchId::default(), 0, &mut order);
+        let mut order = Vec::with_capacity(self.branch_count());
+        let mut pending = vec![(BranchId::default(), 0)];
+        while let Some((branch, depth)) = pending.pop() {
+            order.push((branch, depth));
+            pending
+                .extend(self.children(branch, 0..u64::MAX).rev().map(|child| (child, depth + 1)));
+        }
         order
     }
 
-    fn visit(&self, branch: BranchId, depth: usize, order: &mut Vec<(BranchId, usize)>) {
-        order.push((branch, depth));
-        let mut children = Vec::new();
-        for id in self.branch_ids() {
-            if let Some(fork) = self.fork(id)
-                && fork.branch == branch
+    /// The branches that fork from `branch` at these step counts, earlier forks first.
+    fn children(
+        &self,
+        branch: BranchId,
+        steps: Range<u64>,
+    ) -> impl DoubleEndedIterator<Item = BranchId> {
+        let first_at = |steps| (Moment { branch, steps }, BranchId::default());
+        self.forks.range(first_at(steps.start)..first_at(steps.end)).map(|(_, child)| *child)
+    }
+
+    /// The branches that may have `instruction` next after a moment. Any other that has is a descendant of one of them.
+    pub(super) fn candidates_for(
+        &self,
+        moment: Moment,
+        instruction: &Instruction,
+    ) -> Vec<BranchId> {
+        let moment = self.owner(moment);
+        let key = lookup_key(instruction);
+        let forks = self.first_instructions.range((moment, key, BranchId::default())..);
+        let forks = forks.take_while(|it| (it.0, it.1) == (moment, key)).map(|it| it.2);
+        let mut candidates = Vec::new();
+        for branch in std::iter::once(moment.branch).chain(forks) {
+            candidates.push(branch);
+            // A branch that forks within a span of time has a shorter span next.
+            if instruction.passes_time()
+                && let Some(next) = self.after(branch, moment.steps)
             {
-                children.push((fork.steps, id));
+                candidates.extend(self.children(branch, moment.steps + 1..next.end));
             }
         }
-        children.sort_unstable();
-        for (_, child) in children {
-            self.visit(child, depth + 1, order);
-        }
+        candidates
     }
 
     /// Returns the same moment, but on the branch that recorded the step before it. That may be an ancestor of
     /// `moment.branch`.
     pub fn owner(&self, moment: Moment) -> Moment {
+        Moment { branch: self.climb(moment).0, ..moment }
+    }
+
+    /// Returns the branch that recorded the step before a moment, and its child on the way to `moment.branch`, if any.
+    fn climb(&self, moment: Moment) -> (BranchId, Option<BranchId>) {
+        let parent_if_later =
+            |branch| Some(self.fork(branch).filter(|fork| moment.steps <= fork.steps)?.branch);
         let mut branch = moment.branch;
-        while let Some(fork) = self.fork(branch)
-            && moment.steps <= fork.steps
-        {
-            branch = fork.branch;
+        let mut child = None;
+        while let Some(parent) = parent_if_later(branch) {
+            child = Some(branch);
+            let skip = self.branches[branch.0].skip;
+            branch = if parent_if_later(skip).is_some() { skip } else { parent };
         }
-        Moment { branch, ..moment }
+        (branch, child)
     }
 
     /// Creates a branch at a moment, where the run's state is `summary`.
     pub(super) fn fork_off(&mut self, moment: Moment, summary: RunSummary) -> BranchId {
         let actions = self.before(moment).map_or(0, |last| last.to.actions);
+        let fork = self.owner(moment);
+        let parent = &self.branches[fork.branch.0];
+        let skipped = &self.branches[parent.skip.0];
+        let has_equal_skips =
+            parent.depth - skipped.depth == skipped.depth - self.branches[skipped.skip.0].depth;
+        let branch = BranchId(self.branches.len());
         self.branches.push(BranchRecords {
-            fork: Some(self.owner(moment)),
+            fork: Some(fork),
+            depth: parent.depth + 1,
+            skip: if has_equal_skips { skipped.skip } else { fork.branch },
             summary_at_fork: RunSummary { actions, ..summary },
             records: Vec::new(),
         });
-        BranchId(self.branches.len() - 1)
+        self.forks.insert((fork, branch));
+        branch
     }
 
     /// Begins an instruction at the end of a branch. If `joins_previous`, it is undone together with the previous one.
     ///
     /// A `tick` that joins a previous `tick` extends its record. Consecutive single ticks are merged into one record
     /// too. Step counts are not affected.
-    pub(super) fn begin(
-        &mut self,
-        branch: BranchId,
-        instruction: Instruction,
-        joins_previous: bool,
-    ) {
-        let branch = &mut self.branches[branch.0];
+    pub(super) fn begin(&mut self, id: BranchId, instruction: Instruction, joins_previous: bool) {
+        let branch = &mut self.branches[id.0];
+        if branch.records.is_empty()
+            && let Some(fork) = branch.fork
+        {
+            self.first_instructions.insert((fork, lookup_key(&instruction), id));
+        }
         if joins_previous
             && let Some(last) = branch.records.last_mut()
             && is_ticks(&instruction)
@@ -341,8 +396,9 @@ impl Tree {
             return;
         }
         // Merging had to wait until now, when it is certain that no further instruction joins the newest record.
-        if !joins_previous {
-            branch.merge_single_ticks();
+        let has_merged = !joins_previous && branch.merge_single_ticks();
+        if !has_merged {
+            self.record_count += 1;
         }
         let Boundary { steps, summary } = branch.start_of(branch.records.len());
         let is_by_tick = !joins_previous
@@ -407,7 +463,9 @@ impl Tree {
     pub(super) fn stop(&mut self, branch: BranchId) {
         let branch = &mut self.branches[branch.0];
         let start = branch.start_of_newest().steps;
-        branch.records.pop_if(|last| last.end == start);
+        if branch.records.pop_if(|last| last.end == start).is_some() {
+            self.record_count -= 1;
+        }
         // An unfinished tick must not be merged with whole ones, which are saved as `repeat N: tick`.
         if let Some(last) = branch.records.last_mut() {
             last.is_by_tick &= !last.is_mid_tick;
@@ -435,8 +493,8 @@ impl BranchRecords {
         self.start_of(self.records.len().saturating_sub(1))
     }
 
-    /// Merges the last two records if both hold ticks that were requested one at a time.
-    fn merge_single_ticks(&mut self) {
+    /// Merges the last two records if both hold ticks that were requested one at a time. Returns whether it did.
+    fn merge_single_ticks(&mut self) -> bool {
         if let [.., previous, newest] = &mut self.records[..]
             && previous.is_by_tick
             && newest.is_by_tick
@@ -444,8 +502,15 @@ impl BranchRecords {
             let instruction = Arc::clone(&previous.instruction);
             *previous = HistoryRecord { instruction, ..newest.clone() };
             self.records.pop();
+            return true;
         }
+        false
     }
+}
+
+/// A number that is equal for a record's instruction and for [`PathRecord::what`], which may be any span of time.
+fn lookup_key(instruction: &Instruction) -> u64 {
+    hash_of(instruction.action().filter(|_| !instruction.passes_time()))
 }
 
 /// Whether the instruction is a `tick` of one or more ticks.

@@ -3,7 +3,7 @@
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::facts::conflict::partition_index;
 use crate::sim::history::tree::{BranchId, Tree};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// An item that belongs to an event, whose id gives its position in time.
 pub trait Dated {
@@ -23,6 +23,11 @@ pub struct Branches<T> {
     /// The parts of segments that make up the current path, the oldest first.
     path: Vec<SegmentPrefix>,
     items_max: usize,
+    total_items: usize,
+    /// The length of each segment, except for that of `growing`.
+    lengths: BTreeSet<(usize, BranchId)>,
+    /// The branch that is being pushed to.
+    growing: Option<BranchId>,
 }
 
 /// The items of one branch after its fork.
@@ -40,15 +45,29 @@ struct Segment<T> {
 struct SegmentPrefix {
     branch: BranchId,
     count: usize,
+    /// No later event is on the path.
+    last: EventId,
+    /// The position of its first item in the path.
+    start: usize,
 }
 
 impl<T: Dated> Branches<T> {
     pub fn new(items_max: usize) -> Self {
-        Self { segments: BTreeMap::new(), path: Vec::new(), items_max }
+        Self {
+            segments: BTreeMap::new(),
+            path: Vec::new(),
+            items_max,
+            total_items: 0,
+            lengths: BTreeSet::new(),
+            growing: None,
+        }
     }
 
     /// Appends an item to a branch. The history's current moment must be the end of that branch.
     pub fn push(&mut self, branch: BranchId, item: T) {
+        if self.growing != Some(branch) {
+            self.set_growing(Some(branch));
+        }
         let empty =
             || Segment { fork_event: EventId::default(), items: VecDeque::new(), dropped: 0 };
         let segment = self.segments.entry(branch).or_insert_with(empty);
@@ -56,56 +75,92 @@ impl<T: Dated> Branches<T> {
         if segment.items.len() > self.items_max {
             segment.items.pop_front();
             segment.dropped += 1;
+        } else {
+            self.total_items += 1;
         }
         let count = segment.items.len();
-        match self.path.last_mut() {
-            Some(prefix) if prefix.branch == branch => prefix.count = count,
-            _ => self.path.push(SegmentPrefix { branch, count }),
+        self.path.pop_if(|prefix| prefix.branch == branch);
+        self.path.push(SegmentPrefix { branch, count, last: AFTER_ALL_EVENTS, start: self.len() });
+    }
+
+    fn set_growing(&mut self, branch: Option<BranchId>) {
+        let with_length = |branch| Some((self.segments.get(&branch)?.items.len(), branch));
+        self.lengths.extend(self.growing.and_then(with_length));
+        if let Some(length) = branch.and_then(with_length) {
+            self.lengths.remove(&length);
         }
+        self.growing = branch;
     }
 
     /// Starts the list of a branch that forks after `fork_event`. If the total number of items is over the limit, first
-    /// drops the older half of the longest list, as often as needed.
+    /// drops the older half of the longest list, as often as needed. Each list keeps its newest item.
     pub fn begin(&mut self, branch: BranchId, fork_event: EventId) {
-        while self.total_items() > self.items_max * TOTAL_LIMIT_FACTOR {
-            let longest = self.segments.values_mut().max_by_key(|segment| segment.items.len());
-            let Some(longest) = longest else { break };
-            let half = longest.items.len() / 2;
-            longest.items.drain(..half);
-            longest.items.shrink_to_fit();
-            longest.dropped += half;
+        self.set_growing(None);
+        while self.total_items > self.items_max * TOTAL_LIMIT_FACTOR
+            && let Some(&(length @ 2.., longest)) = self.lengths.last()
+        {
+            let half = length / 2;
+            let segment = self.segments.get_mut(&longest).expect("it has a length");
+            segment.items.drain(..half);
+            segment.items.shrink_to_fit();
+            segment.dropped += half;
+            self.total_items -= half;
+            self.lengths.pop_last();
+            self.lengths.insert((length - half, longest));
+            self.path.truncate(self.path.partition_point(|prefix| prefix.branch < longest));
         }
-        self.segments.insert(branch, Segment { fork_event, items: VecDeque::new(), dropped: 0 });
-    }
-
-    fn total_items(&self) -> usize {
-        self.segments.values().map(|segment| segment.items.len()).sum()
+        self.set_growing(Some(branch));
+        let segment = Segment { fork_event, items: VecDeque::new(), dropped: 0 };
+        self.total_items -= self.segments.insert(branch, segment).map_or(0, |old| old.items.len());
     }
 
     /// Switches to the path that ends on this branch with this event.
     pub(crate) fn switch_path(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
-        self.path = self.path_to(tree, branch, last);
+        let mut new_prefixes = Vec::new();
+        let mut kept_count = 0;
+        for prefix in self.prefixes_upwards(tree, branch, last) {
+            // From where the paths meet, they are the same up to the root.
+            if let Ok(index) = self.path.binary_search_by_key(&prefix.branch, |old| old.branch)
+                && (self.path[index].last, self.path[index].count) == (prefix.last, prefix.count)
+            {
+                kept_count = index + 1;
+                break;
+            }
+            new_prefixes.push(prefix);
+        }
+        self.path.truncate(kept_count);
+        for prefix in new_prefixes.into_iter().rev() {
+            self.path.push(SegmentPrefix { start: self.len(), ..prefix });
+        }
     }
 
-    /// Walks from the branch up to the root, and takes from each ancestor only the items before the fork.
-    fn path_to(&self, tree: &Tree, branch: BranchId, mut last: EventId) -> Vec<SegmentPrefix> {
-        let mut path = Vec::new();
-        let mut next_branch = Some(branch);
-        while let Some(branch) = next_branch {
-            if let Some(segment) = self.segments.get(&branch) {
-                let count = segment.items.partition_point(|item| item.event() <= last);
-                path.push(SegmentPrefix { branch, count });
-                last = last.min(segment.fork_event);
-            }
-            next_branch = tree.fork(branch).map(|fork| fork.branch);
-        }
+    /// Walks from the branch up to the root, and takes from each ancestor only the items before the fork. It does not set
+    /// their `start`.
+    fn prefixes_upwards(
+        &self,
+        tree: &Tree,
+        branch: BranchId,
+        mut last: EventId,
+    ) -> impl Iterator<Item = SegmentPrefix> {
+        let branches = std::iter::successors(Some(branch), |it| Some(tree.fork(*it)?.branch));
+        branches.filter_map(move |branch| {
+            let segment = self.segments.get(&branch)?;
+            let count = segment.items.partition_point(|item| item.event() <= last);
+            let prefix = SegmentPrefix { branch, count, last, start: 0 };
+            last = last.min(segment.fork_event);
+            Some(prefix)
+        })
+    }
+
+    fn path_to_end(&self, tree: &Tree, branch: BranchId) -> Vec<SegmentPrefix> {
+        let mut path: Vec<_> = self.prefixes_upwards(tree, branch, AFTER_ALL_EVENTS).collect();
         path.reverse();
         path
     }
 
     /// How many items of the path are kept.
     pub fn len(&self) -> usize {
-        self.path.iter().map(|prefix| prefix.count).sum()
+        self.path.last().map_or(0, |prefix| prefix.start + prefix.count)
     }
 
     pub fn is_empty(&self) -> bool {
@@ -120,14 +175,13 @@ impl<T: Dated> Branches<T> {
     /// The position just after the path's last gap. Each branch drops its own oldest items, so gaps can be in the
     /// middle.
     pub(super) fn contiguous_from(&self) -> usize {
-        let last_gap =
-            (0..self.path.len()).rfind(|&part| self.dropped_on(&self.path[part..=part]) > 0);
-        self.path[..last_gap.unwrap_or(0)].iter().map(|prefix| prefix.count).sum()
+        let last_gap = self.path.iter().rfind(|prefix| self.dropped_on(&[**prefix]) > 0);
+        last_gap.map_or(0, |prefix| prefix.start)
     }
 
     /// The first item after the last gap on the path to the end of a branch; `None` if there is no gap.
     pub(super) fn first_after_gap(&self, tree: &Tree, branch: BranchId) -> Option<&T> {
-        let path = self.path_to(tree, branch, AFTER_ALL_EVENTS);
+        let path = self.path_to_end(tree, branch);
         let last_gap = path.iter().rposition(|prefix| self.dropped_on(&[*prefix]) > 0)?;
         path[last_gap..].iter().find_map(|prefix| self.items_of(*prefix).next())
     }
@@ -138,14 +192,9 @@ impl<T: Dated> Branches<T> {
     }
 
     /// The item at this position; 0 is the oldest that is kept.
-    pub fn get(&self, mut index: usize) -> Option<&T> {
-        for prefix in &self.path {
-            if index < prefix.count {
-                return self.segments.get(&prefix.branch)?.items.get(index);
-            }
-            index -= prefix.count;
-        }
-        None
+    pub fn get(&self, index: usize) -> Option<&T> {
+        let prefix = self.path.get(self.path.partition_point(|it| it.start + it.count <= index))?;
+        self.segments.get(&prefix.branch)?.items.get(index - prefix.start)
     }
 
     /// How many items of the path are older than an event. A binary search, because filtering the feed needs this for
@@ -165,8 +214,7 @@ impl<T: Dated> Branches<T> {
         tree: &Tree,
         branch: BranchId,
     ) -> impl Iterator<Item = &T> {
-        let path = self.path_to(tree, branch, AFTER_ALL_EVENTS);
-        path.into_iter().flat_map(|prefix| self.items_of(prefix))
+        self.path_to_end(tree, branch).into_iter().flat_map(|prefix| self.items_of(prefix))
     }
 
     fn items_of(&self, prefix: SegmentPrefix) -> impl DoubleEndedIterator<Item = &T> {

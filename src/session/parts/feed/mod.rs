@@ -192,12 +192,12 @@ impl Feed {
         self.timeline.switch_path(history.tree(), branch, last);
         self.lost.clear();
         self.sent.clear();
-        for flight in history.view().messages_in_flight() {
+        for flight in history.view().messages_in_flight().rev().take(SENT_MAX) {
             let summary = MessageSummary::of(&flight.envelope);
             let link = (flight.envelope.from, flight.envelope.to);
             let sent =
                 SentMessage { number: flight.number, term: flight.envelope.term, summary, link };
-            push_bounded(&mut self.sent, sent, SENT_MAX);
+            self.sent.push_front(sent);
         }
     }
 

@@ -24,6 +24,7 @@ use crate::sim::play::statement::{Instruction, Play, Question, Statement};
 use auto_narration::AutoNarration;
 use election_analysis::ElectionAnalysis;
 use file::PlayFile;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// How far the open play has come, and where its statements led in the history.
@@ -41,6 +42,8 @@ pub(in crate::session) struct Story {
     last_events: Vec<EventId>,
     /// The indexes of all texts, including conditional ones.
     text_indexes: Arc<[usize]>,
+    /// The indexes of the marks of each name.
+    mark_indexes: Arc<BTreeMap<Arc<str>, Vec<usize>>>,
     /// The last event before the most recent playback began.
     playback_start: EventId,
     /// Where the user left the story, if they have.
@@ -68,6 +71,7 @@ impl Default for Story {
             path: vec![Moment::default()],
             last_events: vec![EventId::default()],
             text_indexes: Arc::default(),
+            mark_indexes: Arc::default(),
             playback_start: EventId::default(),
             exit: None,
             narration: None,
@@ -78,7 +82,8 @@ impl Default for Story {
 impl Story {
     pub fn open(play: OpenPlay) -> Self {
         let text_indexes = text_indexes(&play.play);
-        Self { play: Some(Arc::new(play)), text_indexes, ..Self::default() }
+        let mark_indexes = Arc::new(mark_indexes(&play.play));
+        Self { play: Some(Arc::new(play)), text_indexes, mark_indexes, ..Self::default() }
     }
 
     pub fn play(&self) -> Option<&OpenPlay> {
@@ -281,17 +286,14 @@ impl Story {
     }
 
     /// The indexes of the marks with this name.
-    pub fn marks(&self, name: &str) -> impl DoubleEndedIterator<Item = usize> {
-        let statements = self.statements().iter().enumerate();
-        statements.filter_map(move |(index, statement)| match &statement.what {
-            Instruction::Mark(mark) if **mark == *name => Some(index),
-            _ => None,
-        })
+    pub fn marks(&self, name: &str) -> &[usize] {
+        self.mark_indexes.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// The moment of the last `mark` of this name before `position`, if the play got there.
     pub fn moment_of_mark(&self, name: &str, position: usize) -> Option<Moment> {
-        let index = self.marks(name).rfind(|index| *index < position)?;
+        let marks = self.marks(name);
+        let index = marks[..marks.partition_point(|index| *index < position)].last()?;
         self.moment(index + 1)
     }
 
@@ -325,6 +327,16 @@ fn text_indexes(play: &Play) -> Arc<[usize]> {
     (0..play.statements.len())
         .filter(|index| prose_of(&play.statements[*index]).is_some())
         .collect()
+}
+
+fn mark_indexes(play: &Play) -> BTreeMap<Arc<str>, Vec<usize>> {
+    let mut indexes = BTreeMap::<_, Vec<_>>::new();
+    for (index, statement) in play.statements.iter().enumerate() {
+        if let Instruction::Mark(name) = &statement.what {
+            indexes.entry(Arc::clone(name)).or_default().push(index);
+        }
+    }
+    indexes
 }
 
 fn prose_of(statement: &Statement) -> Option<&str> {

@@ -18,6 +18,7 @@ use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
+use std::collections::BTreeSet;
 
 /// Width of the leader badge at the end of a branch.
 const BADGE_WIDTH: u16 = 21;
@@ -36,7 +37,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Branches",
     modes: &[Mode::Of(Pane::Branches), Mode::List, Mode::Everywhere],
     title: |view, _| {
-        let branch_count = view.simulation.history().tree().in_order().len();
+        let branch_count = view.simulation.history().tree().branch_count();
         Heading::counting(view.theme, branch_count.to_string())
     },
     rows: |view, inner| BranchLayout::new(view, inner).extent(),
@@ -58,7 +59,7 @@ fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
 }
 
 fn searchable_texts(view: &View<'_>) -> Vec<String> {
-    let text = |branch: &BranchRow| format!("{} {}", branch.name, end_badge(view, branch));
+    let text = |branch: &BranchRow| format!("{} {}", branch.name(view), end_badge(view, branch));
     branch_rows(view.simulation.history()).iter().map(text).collect()
 }
 
@@ -94,20 +95,35 @@ struct BranchRow {
     parent_row: Option<usize>,
     first_tick: u64,
     last_tick: u64,
-    /// The first statement on the branch.
-    name: String,
     /// The number of actions from the start of the run to the end of the branch.
     action_count: u32,
     end: Moment,
 }
 
-fn branch_rows(history: &History) -> Vec<BranchRow> {
-    let branches = branches_in_order(history);
-    branches.iter().map(|id| branch_row(history, *id, &branches)).collect()
+impl BranchRow {
+    /// The first statement on the branch.
+    fn name(&self, view: &View<'_>) -> String {
+        let tree = view.simulation.history().tree();
+        let Some(fork) = tree.fork(self.id) else { return "start".to_owned() };
+        match tree.after(self.id, fork.steps) {
+            Some(first_record) => words::escaped(&instruction_text(first_record.asked)),
+            None => format!("from tick {}", self.first_tick),
+        }
+    }
 }
 
-/// `branches` are all branches, in the order of their rows.
-fn branch_row(history: &History, id: BranchId, branches: &[BranchId]) -> BranchRow {
+fn branch_rows(history: &History) -> Vec<BranchRow> {
+    let mut rows = Vec::new();
+    let mut ancestor_rows = Vec::new();
+    for (id, depth) in history.tree().in_order() {
+        ancestor_rows.truncate(depth);
+        rows.push(branch_row(history, id, ancestor_rows.last().copied()));
+        ancestor_rows.push(rows.len() - 1);
+    }
+    rows
+}
+
+fn branch_row(history: &History, id: BranchId, parent_row: Option<usize>) -> BranchRow {
     let tree = history.tree();
     let fork = tree.fork(id);
     let end = history.end_of(id);
@@ -117,19 +133,11 @@ fn branch_row(history: &History, id: BranchId, branches: &[BranchId]) -> BranchR
     };
     let start_summary = summary_after(fork.map_or(0, |fork| fork.steps));
     let end_summary = summary_after(end.steps);
-    let name = match fork {
-        Some(fork) => match tree.after(id, fork.steps) {
-            Some(first_record) => words::escaped(&instruction_text(first_record.asked)),
-            None => format!("from tick {}", start_summary.tick),
-        },
-        None => "start".to_owned(),
-    };
     BranchRow {
         id,
-        parent_row: fork.and_then(|fork| branches.iter().position(|branch| *branch == fork.branch)),
+        parent_row,
         first_tick: start_summary.tick.0,
         last_tick: end_summary.tick.0,
-        name,
         action_count: end_summary.actions,
         end,
     }
@@ -146,6 +154,8 @@ pub(crate) struct BranchLayout {
     row_height: u16,
     /// The width of the tick axis. The badges are to its right.
     axis_width: u16,
+    /// The tick at the right end of the axis; at least 1.
+    last_tick: u64,
 }
 
 impl BranchLayout {
@@ -161,7 +171,8 @@ impl BranchLayout {
         let (area, _) = split_top(below_axis, height);
         let (_, footer) = split_top(inner, AXIS_HEIGHT + area.height);
         let axis_width = area.width.saturating_sub(BADGE_WIDTH + 3);
-        Self { branches, area, footer, row_height, axis_width }
+        let last_tick = branches.iter().map(|branch| branch.last_tick).fold(1, u64::max);
+        Self { branches, area, footer, row_height, axis_width, last_tick }
     }
 
     fn extent(&self) -> Extent {
@@ -171,10 +182,6 @@ impl BranchLayout {
     /// How many branches are on the screen.
     fn visible_rows(&self) -> usize {
         usize::from(self.area.height / self.row_height)
-    }
-
-    fn last_tick(&self) -> u64 {
-        self.branches.iter().map(|branch| branch.last_tick).max().unwrap_or(0).max(1)
     }
 
     /// Finds where to draw a branch's name: the column nearest to `preferred` at which `width` columns below the branch
@@ -196,7 +203,7 @@ impl BranchLayout {
     }
 
     fn column_of_tick(&self, tick: u64) -> u16 {
-        1 + u16::try_from(tick * self.axis_span() / self.last_tick()).unwrap_or(0)
+        1 + u16::try_from(tick * self.axis_span() / self.last_tick).unwrap_or(0)
     }
 
     /// The number of columns from tick 0 to the last tick.
@@ -206,7 +213,7 @@ impl BranchLayout {
 
     /// The number of ticks between two labels of the axis: the first of 1, 2, 5, 10, 20, ... that keeps the labels apart.
     fn label_step(&self) -> u64 {
-        let last_tick = self.last_tick();
+        let last_tick = self.last_tick;
         let distance_min = LABEL_DISTANCE_MIN.max(u64::from(digits(last_tick)) + 1);
         let mut power_of_ten = 1_u64;
         loop {
@@ -268,7 +275,7 @@ pub(super) fn visible_line_count(lines: &[String], footer_height: u16) -> usize 
 fn draw_axis(view: &View<'_>, layout: &BranchLayout, inner: Rect, buffer: &mut Buffer) {
     let step = usize::try_from(layout.label_step()).unwrap_or(usize::MAX);
     let mut pen = Pen::on(buffer, inner, 0, view.theme);
-    for tick in (0..=layout.last_tick()).step_by(step) {
+    for tick in (0..=layout.last_tick).step_by(step) {
         pen.go_to(layout.column_of_tick(tick)).text(&tick.to_string(), view.theme.label());
     }
 }
@@ -306,16 +313,17 @@ fn draw_branch(
     let mut pen = Pen::on(buffer, layout.area, y, theme);
     pen.skip(end).symbol(theme.signs.follower, line_style);
 
+    let name = branch.name(view);
     let name_style = if is_current { theme.loud().bold() } else { theme.text() };
     let (line_area, badge_area) = split_left(layout.area, layout.axis_width + 2);
     if layout.row_height > 1 {
-        let name_start = layout.name_column(row, start + 2, columns(&branch.name));
-        Pen::on(buffer, line_area, y + 1, theme).skip(name_start).text(&branch.name, name_style);
+        let name_start = layout.name_column(row, start + 2, columns(&name));
+        Pen::on(buffer, line_area, y + 1, theme).skip(name_start).text(&name, name_style);
         let actions = words::actions(branch.action_count as usize);
         Pen::on(buffer, badge_area, y + 1, theme).text(&actions, theme.label());
     } else {
         let name_width = layout.axis_width.saturating_sub(pen.column() + 1);
-        pen.skip(1).cut(&branch.name, name_width, name_style);
+        pen.skip(1).cut(&name, name_width, name_style);
     }
     Pen::on(buffer, badge_area, y, theme).line(&end_badge(view, branch));
 }
@@ -327,10 +335,16 @@ fn draw_connectors(view: &View<'_>, layout: &BranchLayout, top: usize, buffer: &
     // Lines are counted from the top of the whole tree, as if it were not scrolled.
     let line_of = |row: usize| row * usize::from(layout.row_height);
     let first_visible_line = line_of(top);
+    let mut drawn_from_below = BTreeSet::new();
     // Go bottom-up, so that where several branches fork in one column, the connector continues to the lowest.
     for (row, branch) in layout.branches.iter().enumerate().rev() {
         let Some(parent_row) = branch.parent_row else { continue };
         let x = layout.column_of_tick(branch.first_tick);
+        // Below the screen, any number of branches can share the visible part of a connector.
+        let is_below = line_of(row) >= first_visible_line + usize::from(area.height);
+        if is_below && !drawn_from_below.insert((x, parent_row.max(top.saturating_sub(1)))) {
+            continue;
+        }
         for line in line_of(parent_row).max(first_visible_line)..=line_of(row) {
             let y = cells(line - first_visible_line);
             if y >= area.height {
@@ -390,7 +404,7 @@ fn description(view: &View<'_>, branch: &BranchRow) -> String {
     } else {
         ". Enter goes to its end, c compares that with this moment"
     };
-    format!("{}: {actions}, to tick {}{hint}.", branch.name, branch.last_tick)
+    format!("{}: {actions}, to tick {}{hint}.", branch.name(view), branch.last_tick)
 }
 
 fn tree<'a>(view: &View<'a>) -> Option<&'a BranchTree> {

@@ -7,7 +7,7 @@ pub mod state;
 
 use crate::session::facts_of;
 use crate::sim::explain::facts::reach::Reach;
-use crate::sim::history::{BranchId, History, TravelError};
+use crate::sim::history::{BranchId, History, TravelError, Waypoint};
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, Overlay, Pane};
 use crate::tui::toolkit::wrap::wrap_hanging;
@@ -23,8 +23,8 @@ const REPLAYED_BRANCHES_MAX: usize = 16;
 pub(crate) fn open(app: &mut App) {
     let history = app.simulation.history();
     let branches = branches_in_order(history);
-    let newest = branches.iter().rev().take(REPLAYED_BRANCHES_MAX);
-    let ends = newest.filter_map(|branch| branch_end(history, *branch)).collect();
+    let ends =
+        branch_ends(history, &branches[branches.len().saturating_sub(REPLAYED_BRANCHES_MAX)..]);
     app.ui.open_overlay(Overlay::Branches(BranchTree { ends, comparison: None }));
 
     let current = history.here().branch;
@@ -97,10 +97,23 @@ fn comparison_lines(app: &App, branch: BranchId, width: u16) -> Result<Vec<Strin
         .collect())
 }
 
+/// The leaders at the ends of these branches. Each replay starts at the fork of the one before, if that is on its way.
+fn branch_ends(history: &History, branches: &[BranchId]) -> Vec<BranchEnd> {
+    let mut at_fork = None;
+    let mut ends = Vec::new();
+    for &branch in branches {
+        if let Some(fork) = history.tree().fork(branch) {
+            at_fork = history.waypoint_at(fork, at_fork.as_ref()).ok();
+        }
+        ends.extend(branch_end(history, branch, at_fork.as_ref()));
+    }
+    ends
+}
+
 /// Replays to the end of a branch, to find its leader. `None` if that fails.
-fn branch_end(history: &History, branch: BranchId) -> Option<BranchEnd> {
+fn branch_end(history: &History, branch: BranchId, known: Option<&Waypoint>) -> Option<BranchEnd> {
     let end = history.end_of(branch);
-    let run = history.run_at(end).ok()?;
+    let run = history.waypoint_at(end, known).ok()?.run;
     let cluster = run.view();
     let Some(leader) = cluster.leader().and_then(|id| cluster.node(id)) else {
         return Some(BranchEnd { end, leader: None, leads: false });
