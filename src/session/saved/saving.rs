@@ -438,9 +438,8 @@ fn node_expectation(node: NodeView<'_>) -> String {
         field(Field::Commit),
         log,
     ];
-    let store = field(Field::Kv);
-    if store.len() <= EXPECTED_BYTES_MAX {
-        words.push(store);
-    }
+    // Each key takes at least a byte, so a large store need not be written out to be left out.
+    let store = (node.store().iter().len() <= EXPECTED_BYTES_MAX).then(|| field(Field::Kv));
+    words.extend(store.filter(|store| store.len() <= EXPECTED_BYTES_MAX));
     words.join(" ")
 }
