@@ -194,6 +194,15 @@ impl Simulation {
         self.history.travel(|history| history.go_to(moment)).map_err(|_| Failure::Diverged)
     }
 
+    /// Like [`Self::advance_play`], for a line of a session. A session has the play's own `back` as a jump, which has moved
+    /// the position back too. Going on from there would forget the moments of the pages in between.
+    pub(super) fn restore_play_position(&mut self, position: usize) {
+        if position > self.story.furthest() {
+            self.story.set_position(self.story.furthest());
+        }
+        self.advance_play(position);
+    }
+
     /// Records that this many statements of the play are done.
     pub(super) fn advance_play(&mut self, position: usize) {
         self.story.advance(position, &self.history);

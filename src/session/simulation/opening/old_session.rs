@@ -351,7 +351,7 @@ impl OldSession {
     ) -> Result<(), OpenError> {
         match SessionLine::read(line) {
             SessionLine::UndoWithPrevious => self.undo_with_previous = true,
-            SessionLine::Played(position) => simulation.advance_play(position),
+            SessionLine::Played(position) => simulation.restore_play_position(position),
             _ => {
                 let is_marker = self.try_add_marker(line).is_some();
                 if !is_marker {

@@ -153,7 +153,7 @@ impl SessionReplay {
             SessionLine::ByChaos => simulation.history.attribute_to_chaos(self.previous_event),
             SessionLine::Focus(focus) => self.focus = Some(focus.to_owned()),
             SessionLine::Played(position) => {
-                simulation.advance_play(position);
+                simulation.restore_play_position(position);
                 simulation.record_goal_if_reached();
             }
             SessionLine::Mark(name) => simulation.mark(name),
