@@ -6,6 +6,7 @@ use crate::raft::log::Entry;
 use crate::raft::log::wire::decode_command;
 use crate::raft::text::visible_bytes;
 use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::explain::wording::names::payload_in_brief;
 use crate::sim::play::condition::role_word;
 
 const INDENT: &str = "     ";
@@ -89,13 +90,15 @@ fn log_cell(node: NodeView<'_>, index: Index, entry_text: &dyn Fn(Entry<'_>) -> 
     }
 }
 
-/// Term and command, as in `2 x=5`; `-` if the entry is not a command. A placeholder command is left out.
+/// Term and command, as in `2 x=5` or `2 no-op`. A placeholder command is left out.
 pub fn entry_text(view: ClusterView<'_>, entry: Entry<'_>) -> String {
     if view.setup().has_placeholder_command(entry) {
         return entry.term.to_string();
     }
     let command = decode_command(entry.payload.as_bytes());
-    let command_text =
-        command.map(|command| command.in_brief(|bytes| visible_bytes(bytes).into_owned()));
-    format!("{} {}", entry.term, command_text.as_deref().unwrap_or("-"))
+    let text = match command {
+        Ok(command) => command.in_brief(|bytes| visible_bytes(bytes).into_owned()),
+        Err(_) => payload_in_brief(entry.payload),
+    };
+    format!("{} {text}", entry.term)
 }
