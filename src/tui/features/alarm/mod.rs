@@ -84,9 +84,12 @@ pub(crate) fn dismiss_and_resume(app: &mut App) {
     find::report_if_arrived(app);
 }
 
-/// Warns if a run that is being opened already has a violation.
+/// Warns if a run that is being opened already has a violation. A lecture's page tells that itself, and the warning would
+/// cover its picture.
 pub(crate) fn warn_of_violation(app: &mut App) {
-    if let Some(violation) = app.simulation.violations().last() {
+    let is_at_lecture_page =
+        app.simulation.narrator().chapter().is_some() && app.simulation.pages().is_at_text();
+    if !is_at_lecture_page && let Some(violation) = app.simulation.violations().last() {
         app.ui.status.warn(violation.sentence());
     }
 }

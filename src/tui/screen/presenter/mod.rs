@@ -169,6 +169,7 @@ fn draw_members(view: &View<'_>, layout: &Layout, area: Rect, buffer: &mut Buffe
     let picture = Rect { height: area.height.saturating_sub(MEMBERS_TEXT_HEIGHT), ..area };
     let height = members::draw(view, &shown, !has_pages && view.shows().majority, picture, buffer);
     if !footer::has_message(view, area.width) {
+        draw_chapter(view, layout.footer, buffer);
         draw_offers(view, layout.footer, buffer);
     }
     draw_scene_text(view, layout, split_top(area, height).1, buffer)
