@@ -2,6 +2,7 @@
 
 use crate::structure::texts::Phrase;
 use crate::support::cli::run;
+use crate::support::lectures::lecture_names;
 use granary::play::Instruction;
 use granary::play::pointing::without_pointing;
 use granary::session::{CHALLENGES, LESSONS, ShippedPlay, all_shipped, shipped_play};
@@ -34,6 +35,18 @@ fn the_guide_begins_with_the_lecture_and_has_every_question_with_its_right_answe
                 assert!(said.contains(&format!("{asked} * {right}")), "{}", lesson.name);
             }
         }
+    }
+}
+
+#[test]
+fn each_lecture_has_a_guide_that_names_it() {
+    for name in lecture_names() {
+        let guide = run(&["help", name]);
+        assert_eq!((guide.code, guide.err.as_str()), (0, ""));
+        assert!(guide.out.contains(&format!("Begin with\n\n    granary-tui {name}\n")), "{name}");
+        assert!(guide.out.lines().all(|line| line.chars().count() <= 80), "{}", guide.out);
+        assert_eq!(run(&[name, "--guide"]).out, guide.out);
+        assert_eq!(run(&["lessons", "--guide", name]).out, guide.out);
     }
 }
 
@@ -85,7 +98,7 @@ fn printed_texts_have_no_markup_but_json_has_them_as_written() {
         run_all(&["--mended"]),
         run(&["lessons", "--guide", "all"]).out,
         run(&["lessons", "--guide"]).out,
-        run(&["lecture", "--hand-out"]).out,
+        lecture_names().map(|name| run(&[name, "--hand-out"]).out).collect(),
         run(&["help", "which", "servers", "vote", "for", "s5"]).out,
     ];
     for text in &printed {
@@ -100,12 +113,13 @@ fn printed_texts_have_no_markup_but_json_has_them_as_written() {
 
 #[test]
 fn a_sheet_for_students_has_every_question_and_gives_nothing_away() {
-    for words in [&["lecture", "--hand-out"][..], &["lessons", "--hand-out", "figure-8"]] {
-        let sheet = run(words);
+    let of_lectures = lecture_names().map(|name| (name, vec![name, "--hand-out"]));
+    let of_lesson = ("lessons/figure-8", vec!["lessons", "--hand-out", "figure-8"]);
+    for (name, words) in of_lectures.chain([of_lesson]) {
+        let sheet = run(&words);
         assert_eq!((sheet.code, sheet.err.as_str()), (0, ""));
         assert!(sheet.out.lines().all(|line| line.chars().count() <= 80), "{}", sheet.out);
         let said = sheet.out.split_whitespace().collect::<Vec<_>>().join(" ");
-        let name = if words[0] == "lecture" { "lecture" } else { "lessons/figure-8" };
         let play = shipped_play(name).and_then(ShippedPlay::play).expect("it is a play");
         for statement in play.statements {
             let Instruction::Ask(question) = &statement.what else { continue };
@@ -132,6 +146,14 @@ fn a_sheet_for_students_has_every_question_and_gives_nothing_away() {
 }
 
 #[test]
+fn a_sheet_names_the_entries_that_are_not_commands() {
+    let sheet = run(&["lecture-2", "--hand-out"]).out;
+    for entry in ["1 no-op", "1 members s1 s2 s3 s4 s5", "1 C_old,new (old s1 s2 s3, new s1 s2"] {
+        assert!(sheet.contains(entry), "{entry}:\n{sheet}");
+    }
+}
+
+#[test]
 fn there_is_a_sheet_for_each_lesson_with_questions() {
     let all = run(&["lessons", "--hand-out", "all"]);
     assert_eq!((all.code, all.err.as_str()), (0, ""));
@@ -148,10 +170,21 @@ fn there_is_a_sheet_for_each_lesson_with_questions() {
 }
 
 #[test]
+fn a_lecture_is_also_named_by_its_number() {
+    for (number, name) in (1..).zip(lecture_names()) {
+        let sheet = run(&["lecture", &number.to_string(), "--hand-out"]);
+        assert_eq!((sheet.code, sheet.out), (0, run(&[name, "--hand-out"]).out));
+    }
+    assert_eq!(run(&["lecture", "9", "--hand-out"]).code, 2);
+}
+
+#[test]
 fn a_lecture_begins_at_the_chapter_of_a_minute() {
     let frame = run(&["lecture", "--from", "27", "--print", "--size", "80x24"]);
     assert_eq!((frame.code, frame.err.as_str()), (0, ""));
     assert!(frame.out.contains("Now s4 crashes, and the network is healed."), "{}", frame.out);
+    let second = run(&["lecture-2", "--from", "28", "--print", "--size", "80x24"]);
+    assert!(second.out.contains("Client 1 writes x=1."), "{}", second.out);
     let other = run(&["figure-7", "--from", "27", "--print"]);
     assert_eq!(other.code, 2);
     assert!(other.err.contains("this play has no chapters"), "{}", other.err);

@@ -2,6 +2,7 @@
 
 use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, run};
 use crate::support::effort::short_or_long;
+use crate::support::lectures::lecture_names;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{CONFLICT, after, chaos};
 use crate::support::window::sessions::write_session;
@@ -133,9 +134,11 @@ fn a_play_that_fails_without_its_rule_ends_with_that_failure() {
 }
 
 #[test]
-fn the_lecture_takes_less_than_a_megabyte() {
-    let size = html(&["lecture"]).len();
-    assert!(size < 1_000_000, "{size}");
+fn a_lecture_takes_less_than_a_megabyte() {
+    for name in lecture_names() {
+        let size = html(&[name]).len();
+        assert!(size < 1_000_000, "{size}");
+    }
 }
 
 #[test]

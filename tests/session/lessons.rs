@@ -2,6 +2,7 @@
 //! claim about the run. Also covers the file of course progress.
 
 use crate::support::environment::temp_folder;
+use crate::support::lectures::lectures;
 use crate::support::play_files::{package_root, play_files, read_play, relative_path};
 use granary::cluster::Setup;
 use granary::play::condition::Condition;
@@ -11,8 +12,8 @@ use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement}
 use granary::play::{Play, parse_play};
 use granary::session::course::lecture::chapters;
 use granary::session::{
-    BUDGET, CHALLENGES, CourseProgress, LESSONS, LessonProgress, NoObserver, SHIPPED, ShippedPlay,
-    Texts, Verdict, run_play,
+    BUDGET, CHALLENGES, CourseProgress, LESSONS, LessonProgress, NoObserver, ShippedPlay, Texts,
+    Verdict, run_play,
 };
 use granary::tui::frontends::terminal::course::CourseFile;
 use std::collections::BTreeSet;
@@ -226,17 +227,21 @@ fn the_term_counts_in_the_lesson_on_time_match_real_runs() {
     }
 }
 
-/// The guide must cover each text of the lecture, and its polls must match the play's questions.
+/// The guide must cover each text of a lecture, and its polls must match the play's questions.
 #[test]
-fn the_guide_goes_through_the_lecture_text_by_text() {
-    let lecture = SHIPPED.iter().find(|play| play.name == "lecture").expect("it is there");
-    let lecture = lecture.play().expect("it is a play");
+fn the_guide_goes_through_each_lecture_text_by_text() {
+    lectures().into_iter().for_each(assert_guide_follows);
+}
+
+fn assert_guide_follows(shipped: &ShippedPlay) {
+    let lecture = shipped.play().expect("it is a play");
     let texts: Vec<_> = texts(&lecture).collect();
     for (statement, words) in &texts {
         let characters = without_pointing(words).chars().count();
         assert!(characters <= 135, "{}: {characters} characters", statement.place.line);
     }
-    let guide = fs::read_to_string(package_root().join("assets/lecture.txt")).expect("it is there");
+    let path = package_root().join(format!("assets/lectures/{}.txt", shipped.name));
+    let guide = fs::read_to_string(path).expect("it is there");
     for chapter in chapters(&lecture.statements) {
         let begins = format!("     {}\n{:>2} ", chapter.title, chapter.minute);
         assert!(guide.contains(&begins), "{begins}");

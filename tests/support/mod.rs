@@ -9,6 +9,7 @@ pub mod cost;
 pub mod effort;
 pub mod environment;
 pub mod golden;
+pub mod lectures;
 pub mod left_out;
 pub mod lines;
 pub mod loops;

@@ -3,6 +3,7 @@
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the built page.
 
 use crate::support::effort::short_or_long;
+use crate::support::lectures::lecture_names;
 use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
@@ -404,10 +405,12 @@ fn the_projector_has_its_scenes_on_a_page() {
 
 #[test]
 fn a_lecture_opens_with_keys_to_tap_and_says_how_to_enlarge_the_page() {
-    let mut tab = Tab::open("lecture");
-    tab.sees(" n  next");
-    assert!(!tab.screen().contains("Enlarge"), "{}", tab.screen());
-    tab.press(&["V"]).sees("Enlarge the text until this line fills the window.");
+    for name in lecture_names() {
+        let mut tab = Tab::open(name);
+        tab.sees(" n  next");
+        assert!(!tab.screen().contains("Enlarge"), "{}", tab.screen());
+        tab.press(&["V"]).sees("Enlarge the text until this line fills the window.");
+    }
 }
 
 #[test]

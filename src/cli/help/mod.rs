@@ -12,7 +12,7 @@ pub mod man;
 mod manual;
 mod schema;
 
-use super::commands::lessons;
+use super::commands::lessons::{self, lecture_guide};
 use super::exit::SUCCESS;
 use super::output::Output;
 use super::wrap::HELP_COLUMNS;
@@ -60,7 +60,7 @@ pub fn print(mut program: Command, words: &[String]) -> Result<u8> {
         "keys" => keys::list(),
         "json" => schema::run_page() + "\n",
         "faults" => fuzz::faults_page(),
-        "lecture" => return lessons::print_guide(lessons::PLAN),
+        name if lecture_guide::text(name).is_some() => return lessons::print_guide(name),
         topic => topic_help(&mut program, topic)?,
     };
     Output::with_pager().write_raw(text.as_bytes());

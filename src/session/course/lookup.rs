@@ -1,16 +1,20 @@
 //! Finds the lesson, challenge or practice problem that a user asks for, as in `lesson 2` or `challenge two leaders`.
 
 use super::practice::Problem;
-use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
+use super::shipped::{CHALLENGES, LESSONS, ShippedPlay, shipped_play};
 use crate::raft::text::{NUMBER_WORDS, visible};
 use crate::sim::play::names::is_number;
 
-/// Returns the usual name of the play that a request such as `8`, `challenge 2` or `practice` means. `entropy` picks a
-/// practice problem if the request has no number. Returns `None` for any other request. The error is a message for the
-/// user.
+/// Returns the usual name of the play that a request such as `8`, `challenge 2`, `lecture 2` or `practice` means.
+/// `entropy` picks a practice problem if the request has no number. Returns `None` for any other request. The error is
+/// a message for the user.
 pub fn usual_name(request: &str, entropy: u64) -> Option<Result<String, String>> {
     if let Some(problem) = Problem::named(request, entropy) {
         return Some(problem.map(|problem| problem.to_string()));
+    }
+    if let Some(number) = request.strip_prefix("lecture ") {
+        let name = if number == "1" { "lecture".to_owned() } else { format!("lecture-{number}") };
+        return shipped_play(&name).map(|_| Ok(name));
     }
     let found = if is_number(request) { find(&format!("lesson {request}")) } else { find(request) };
     Some(found?.map(|play| play.name.to_owned()))

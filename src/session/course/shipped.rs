@@ -34,6 +34,7 @@ macro_rules! shipped {
 
 shipped![
     "lecture",
+    "lecture-2",
     "first-election",
     "split-vote",
     "slow-minority",

@@ -5,6 +5,7 @@ use crate::bench::figures::cpu_seconds;
 use crate::support::choices::{Choices, random};
 use crate::support::cost::assert_cost_below;
 use crate::support::environment::temp_folder;
+use crate::support::lectures::lecture_names;
 use crate::support::loops::LoopGuard;
 use crate::support::shell::with_native_quotes;
 use granary::cluster::{ClusterView, Setup};
@@ -704,16 +705,18 @@ fn a_restored_play_continues_where_it_was_left() {
 
 #[test]
 fn a_restored_lecture_is_at_the_same_text() {
-    let mut simulation = shipped_play("lecture").and_then(ShippedPlay::open).map(Simulation::open);
-    let simulation = simulation.as_mut().expect("it is there");
-    let all = simulation.pages().counts().expect("it has texts").all;
-    for number in (1..=all).step_by(8).chain([all]) {
-        simulation.skip_to_text(number);
-        let again = restored(simulation);
-        assert_eq!(
-            (again.page(), again.pages().counts()),
-            (simulation.page(), simulation.pages().counts())
-        );
+    for name in lecture_names() {
+        let mut simulation = shipped_play(name).and_then(ShippedPlay::open).map(Simulation::open);
+        let simulation = simulation.as_mut().expect("it is there");
+        let all = simulation.pages().counts().expect("it has texts").all;
+        for number in (1..=all).step_by(8).chain([all]) {
+            simulation.skip_to_text(number);
+            let again = restored(simulation);
+            assert_eq!(
+                (again.page(), again.pages().counts()),
+                (simulation.page(), simulation.pages().counts())
+            );
+        }
     }
 }
 

@@ -1,9 +1,10 @@
 //! No pane moves in free play, and none but Why while a play is read. A large window makes the picture larger.
 
+use crate::support::lectures::lectures;
 use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use crate::support::window::scenarios::after;
-use granary::session::all_shipped;
+use granary::session::{LESSONS, all_shipped};
 use granary::tui::state::Pane;
 use std::collections::BTreeMap;
 
@@ -79,7 +80,7 @@ fn no_pane_moves_at_a_page_turn_of_a_lesson_or_a_figure() {
 
 #[test]
 fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
-    for play in all_shipped().filter(|it| it.name == "lecture" || it.name.starts_with("lessons/")) {
+    for play in LESSONS.iter().chain(lectures()) {
         for (width, height) in [(80, 24), (120, 30), (200, 50)] {
             let mut window = TestWindow::shipped(play.name).sized(width, height).without_colors();
             window.keys("V");

@@ -1,5 +1,6 @@
 //! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
+use crate::support::lectures::lectures;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
@@ -7,7 +8,7 @@ use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
-use granary::session::{LESSONS, Page, RequestRecord, SHIPPED};
+use granary::session::{LESSONS, Page, RequestRecord};
 use granary::tui::features::role_play;
 use granary::tui::state::Pane;
 
@@ -40,7 +41,9 @@ fn reachable_voters(view: ClusterView<'_>, from: NodeView<'_>) -> usize {
 fn is_led(view: ClusterView<'_>) -> bool {
     let majority = view.members().voters.len() / 2 + 1;
     let newer = |than: NodeView<'_>| {
-        view.nodes().filter(|node| node.hard_state().term > than.hard_state().term).count()
+        // A server that the leader does not count is not needed for a commit.
+        let voters = view.nodes().filter(|node| view.members().voters.contains(node.id()));
+        voters.filter(|node| node.hard_state().term > than.hard_state().term).count()
     };
     view.nodes().any(|node| {
         let leads = node.role() == Some(Role::Leader);
@@ -93,9 +96,8 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
 
 #[test]
 fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
-    let lecture = SHIPPED.iter().filter(|play| play.name == "lecture");
     let (mut tried, mut wrong) = (0, Vec::new());
-    for play in LESSONS.iter().chain(lecture) {
+    for play in LESSONS.iter().chain(lectures()) {
         let mut window = TestWindow::shipped(play.name);
         let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.narrator().next_statement().is_some() {

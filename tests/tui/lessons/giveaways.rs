@@ -1,6 +1,7 @@
 //! What stands around a question or a task must neither answer it nor lead astray.
 
 use crate::support::effort::short_or_long;
+use crate::support::lectures::lecture_names;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
@@ -42,12 +43,14 @@ fn the_reply_to_a_skipped_choice_names_that_choice() {
 }
 
 #[test]
-fn no_letter_is_right_three_times_in_a_row_in_the_lecture() {
-    let simulation = TestWindow::shipped("lecture").app.simulation;
-    let length = simulation.play().expect("it is open").0.play.statements.len();
-    let questions = (0..length).filter_map(|index| simulation.quiz().question(index));
-    let right: Vec<_> = questions.map(|question| question.right).collect();
-    assert!(right.windows(3).all(|three| three != [three[0]; 3]), "{right:?}");
+fn no_letter_is_right_three_times_in_a_row_in_a_lecture() {
+    for name in lecture_names() {
+        let simulation = TestWindow::shipped(name).app.simulation;
+        let length = simulation.play().expect("it is open").0.play.statements.len();
+        let questions = (0..length).filter_map(|index| simulation.quiz().question(index));
+        let right: Vec<_> = questions.map(|question| question.right).collect();
+        assert!(right.windows(3).all(|three| three != [three[0]; 3]), "{right:?}");
+    }
 }
 
 #[test]

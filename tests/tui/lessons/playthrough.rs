@@ -2,6 +2,7 @@
 //! back, and how questions, tasks and alarms interact.
 
 use crate::structure::texts::Phrase;
+use crate::support::lectures::lectures;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{
@@ -17,7 +18,7 @@ use granary::rng::{Purpose, SeededRng};
 use granary::session::course::grading::{Exercise, Judgement};
 use granary::session::course::progress::CourseProgress;
 use granary::session::saved::hand_in::best_hand_in;
-use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped};
+use granary::session::{CHALLENGES, LESSONS, Page, ShippedPlay, TaskState, all_shipped};
 use granary::tui::features::saving;
 use granary::tui::screen::screen_reader::screen_reader_text;
 use granary::tui::state::{LoopRequest, Pane};
@@ -113,8 +114,7 @@ fn work_on_task(window: &mut TestWindow, place: usize) {
 
 #[test]
 fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
-    let lecture = SHIPPED.iter().filter(|play| play.name == "lecture");
-    for play in LESSONS.iter().chain(CHALLENGES).chain(lecture) {
+    for play in LESSONS.iter().chain(CHALLENGES).chain(lectures()) {
         let (mut window, pages) = go_through(play, None);
         // A challenge ends with its task, so no page follows it.
         let is_on_last = window.app.simulation.page() == pages.last().map(|(page, _)| *page);

@@ -1,5 +1,6 @@
 //! Going through a play on any keyboard: `n`, `N` and `space`, and the arrows at a question.
 
+use crate::support::lectures::lecture_names;
 use crate::support::window::TestWindow;
 use granary::session::saved::saving::saved_text;
 use granary::session::{Page, Simulation, all_shipped};
@@ -38,13 +39,15 @@ fn saved_run() -> Simulation {
 
 #[test]
 fn n_and_capital_n_do_what_the_page_keys_do_and_no_screen_asks_for_those() {
-    let plays =
-        ["lessons/first-election", "lessons/be-a-server", "challenges/split-vote", "lecture"];
-    let openers = plays.map(|name| TestWindow::shipped(name).app.simulation);
+    let plays = ["lessons/first-election", "lessons/be-a-server", "challenges/split-vote"];
+    let openers = plays
+        .into_iter()
+        .chain(lecture_names())
+        .map(|name| TestWindow::shipped(name).app.simulation);
     // Forward, back, a detour, closed texts, details, and the presenter view.
     let keys =
         "> > < > x s > > > Esc Esc > > < < V > > > V Tab Enter > > > > > > > > > > > > > > < > >";
-    for simulation in openers.into_iter().chain([saved_run()]) {
+    for simulation in openers.chain([saved_run()]) {
         let mut clicker = TestWindow::at(simulation.clone());
         let mut keyboard = TestWindow::at(simulation);
         clicker.finish_work();
@@ -95,7 +98,10 @@ fn n_goes_to_the_next_match_only_while_a_search_is_reported() {
 
 #[test]
 fn space_goes_through_the_texts_of_a_play_and_never_starts_the_clock() {
-    for name in ["lessons/first-election", "figure-7", "lecture", "rules/one-vote-per-term"] {
+    for name in ["lessons/first-election", "figure-7", "rules/one-vote-per-term"]
+        .into_iter()
+        .chain(lecture_names())
+    {
         let mut by_space = TestWindow::shipped(name);
         let mut by_clicker = TestWindow::shipped(name);
         for press in 0..50 {
@@ -195,14 +201,17 @@ fn right_and_left_turn_the_pages_unless_they_have_another_job() {
 }
 
 #[test]
-fn the_arrows_alone_go_through_the_lecture_and_back() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    let has_ended =
-        (0..400).any(|_| window.keys("Right").status_line().contains("end of the lecture"));
-    assert!(has_ended, "{}", window.shown());
-    let is_back = (0..400).any(|_| window.keys("Left").status_line() == "this is the first page");
-    assert!(is_back, "{}", window.shown());
+fn the_arrows_alone_go_through_a_lecture_and_back() {
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        presenter::present_lecture(&mut window.app);
+        let has_ended =
+            (0..400).any(|_| window.keys("Right").status_line().contains("end of the lecture"));
+        assert!(has_ended, "{}", window.shown());
+        let is_back =
+            (0..400).any(|_| window.keys("Left").status_line() == "this is the first page");
+        assert!(is_back, "{}", window.shown());
+    }
 }
 
 #[test]

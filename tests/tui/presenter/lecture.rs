@@ -1,10 +1,11 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
+use crate::support::lectures::lecture_names;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::session::saved::saving::whole_text;
-use granary::session::{Page, Simulation};
+use granary::session::{Page, Simulation, shipped_play};
 use granary::tui::features::presenter;
 
 const LECTURE: &str = "title \"A lecture\"
@@ -99,32 +100,35 @@ fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
 }
 
 #[test]
-fn after_each_question_of_the_lecture_all_answers_fit() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    let mut answers = 0;
-    let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.narrator().next_statement().is_some() {
-        guard.count();
-        window.keys("PgDn");
-        let Some(Page::Text(place)) = window.app.simulation.page() else { continue };
-        let Some(question) = window.app.simulation.quiz().question_answered_by(place).cloned()
-        else {
-            continue;
-        };
-        let shown = window.shown();
-        for (letter, choice) in ('A'..).zip(&question.choices) {
-            let begin = if choice.reply.is_some() {
-                &choice.text[..8.min(choice.text.len())]
-            } else {
-                "✓"
+fn after_each_question_of_a_lecture_all_answers_fit() {
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        presenter::present_lecture(&mut window.app);
+        let mut answers = 0;
+        let mut guard = LoopGuard::new("the end of the play");
+        while window.app.simulation.narrator().next_statement().is_some() {
+            guard.count();
+            window.keys("PgDn");
+            let Some(Page::Text(place)) = window.app.simulation.page() else { continue };
+            let Some(question) = window.app.simulation.quiz().question_answered_by(place).cloned()
+            else {
+                continue;
             };
-            assert!(shown.contains(&format!(" {letter}  {begin}")), "{letter}:\n{shown}");
+            let shown = window.shown();
+            for (letter, choice) in ('A'..).zip(&question.choices) {
+                let begin = if choice.reply.is_some() {
+                    &choice.text[..8.min(choice.text.len())]
+                } else {
+                    "✓"
+                };
+                assert!(shown.contains(&format!(" {letter}  {begin}")), "{letter}:\n{shown}");
+            }
+            assert!(!shown.contains('…'), "{shown}");
+            answers += 1;
         }
-        assert!(!shown.contains('…'), "{shown}");
-        answers += 1;
+        let text = shipped_play(name).expect("it is there").text;
+        assert_eq!(answers, text.matches("\nask ").count());
     }
-    assert_eq!(answers, 7);
 }
 
 #[test]
@@ -185,21 +189,24 @@ fn the_audience_sees_the_value_of_x_on_each_server() {
 /// The window can be closed at any text, including one after a named request.
 #[test]
 fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    window.keys("PgDn").app.now += 17 * MINUTE;
-    let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.narrator().next_statement().is_some() {
-        guard.count();
-        window.keys("PgDn").app.ui.status.clear();
-        let shown = window.shown();
-        let mut simulation = window.app.simulation.clone();
-        simulation.saved_focus = window.app.focus_words();
-        let mut again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
-        assert_eq!(again.finish_opening(), Ok(()), "{shown}");
-        let mut again = TestWindow::at(again);
-        again.app.now = 0;
-        assert_eq!(again.shown(), shown);
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        presenter::present_lecture(&mut window.app);
+        window.keys("PgDn").app.now += 17 * MINUTE;
+        let mut guard = LoopGuard::new("the end of the play");
+        while window.app.simulation.narrator().next_statement().is_some() {
+            guard.count();
+            window.keys("PgDn").app.ui.status.clear();
+            let shown = window.shown();
+            let mut simulation = window.app.simulation.clone();
+            simulation.saved_focus = window.app.focus_words();
+            let mut again =
+                Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
+            assert_eq!(again.finish_opening(), Ok(()), "{shown}");
+            let mut again = TestWindow::at(again);
+            again.app.now = 0;
+            assert_eq!(again.shown(), shown);
+        }
     }
 }
 
@@ -230,16 +237,19 @@ fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
 }
 
 #[test]
-fn the_texts_of_the_lecture_leave_the_last_column_free() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    let below = u16::try_from(window.view().node_count()).expect("there are few") + 4;
-    let mut guard = LoopGuard::new("the end of the play");
-    while window.app.simulation.narrator().next_statement().is_some() {
-        guard.count();
-        let frame = window.keys("PgDn").frame();
-        let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";
-        assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());
+fn the_texts_of_a_lecture_leave_the_last_column_free() {
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        presenter::present_lecture(&mut window.app);
+        // The headline, two headings, five servers and the client's line come first.
+        let below = 9;
+        let mut guard = LoopGuard::new("the end of the play");
+        while window.app.simulation.narrator().next_statement().is_some() {
+            guard.count();
+            let frame = window.keys("PgDn").frame();
+            let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";
+            assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());
+        }
     }
 }
 
@@ -312,4 +322,55 @@ fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs()
     window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
     window.keys("x").pass_ticks(2);
     window.sees("clock running").sees("s3 crashed before entry 3 was on its");
+}
+
+/// An alarm would end the presenter view, and the second lecture violates invariants on purpose.
+#[test]
+fn a_clicker_shows_every_page_of_a_lecture_whole_and_the_same_on_the_way_back() {
+    // On the way back, the headline says that the page is in the past. A page that names no server keeps the selection.
+    let below_headline = |it: &mut TestWindow| {
+        it.shown().lines().skip(1).collect::<Vec<_>>().join("\n").replace('▌', " ")
+    };
+    for name in lecture_names() {
+        for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+            let mut window = TestWindow::shipped(name).sized(width, height);
+            presenter::present_lecture(&mut window.app);
+            let page_count = window.app.simulation.pages().counts().expect("it has texts").all;
+            let mut pages = Vec::new();
+            for number in 1..=page_count {
+                window.keys("PgDn").app.ui.status.clear();
+                window.sees(&format!("{number} of {page_count}")).misses("─ Servers").misses("…");
+                pages.push(below_headline(&mut window));
+            }
+            for page in pages.iter().rev().skip(1) {
+                window.keys("PgUp").app.ui.status.clear();
+                assert_eq!(below_headline(&mut window), *page);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_second_lecture_shows_what_its_pages_speak_of() {
+    let mut window = TestWindow::shipped("lecture-2");
+    presenter::present_lecture(&mut window.app);
+    for (text, shown) in [
+        ("2 ticks: to s2", &["ok after 2 ticks", "latency s3"][..]),
+        ("took 8 ticks", &["ok after 8 ticks", "s2  ✗ DOWN"]),
+        ("adds both at once", &["+s4", "+s5"]),
+        ("Both.", &["s1 leads term 2", "s5 leads term 2"]),
+        (": joint consensus", &["Copies of C_old,new", "1 of 3", "3 of 5"]),
+        ("Only s1.", &["1/3+3/5"]),
+        ("So it is not committed", &["2 of 3", "2 of 5", "Joint consensus (Figure 11)"]),
+        ("as a snapshot", &["snapshot  x=3  #4 term 1"]),
+        ("The retry,", &["x=1 c1:1", "already done"]),
+        (": a stale read", &["peek x at s1  stale value 1"]),
+        ("holds a lease", &["value 1 by lease"]),
+        ("A stale read.", &["stale value 1 by lease"]),
+    ] {
+        go_to(text, &mut window);
+        for words in shown {
+            window.sees(words);
+        }
+    }
 }

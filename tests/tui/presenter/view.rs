@@ -1,5 +1,6 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
+use crate::support::lectures::lecture_names;
 use crate::support::loops::LoopGuard;
 use crate::support::window::scenarios::after;
 use crate::support::window::{TestWindow, blank_app};
@@ -17,7 +18,11 @@ fn side_text(shown: &str, has_stores: bool) -> String {
 
 #[test]
 fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
-    let mut window = TestWindow::shipped("lecture");
+    lecture_names().for_each(assert_layout_stays_and_texts_fit);
+}
+
+fn assert_layout_stays_and_texts_fit(lecture: &str) {
+    let mut window = TestWindow::shipped(lecture);
     window.keys("V");
     let (mut first_entries, mut longest) = (BTreeSet::new(), 0);
     let mut guard = LoopGuard::new("the end of the play");
@@ -27,20 +32,23 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
         window.app.ui.status.clear();
         let (shown, page) = (window.shown(), window.app.simulation.page());
         let lines: Vec<_> = shown.lines().collect();
-        for (server, line) in (1..).zip(&lines[3..8]) {
+        for (server, line) in (1..=window.view().node_count()).zip(&lines[3..8]) {
             let bare = line.trim_start_matches(['▌', ' ']);
             assert!(bare.starts_with(&format!("s{server}  ")), "{shown}");
         }
-        first_entries.extend(lines[2].find('1'));
+        first_entries.extend(lines[2].find("#1"));
         longest = longest.max(window.app.view().last_index().0);
         let (Some(Page::Text(_)), Some(text)) = (page, window.app.simulation.pages().text()) else {
             continue;
         };
         let has_stores = window.app.simulation.pages().shows_stores();
-        assert!(
-            side_text(&shown, has_stores).contains(&*without_pointing(text)),
-            "{text}\n{shown}"
-        );
+        // The picture of the members has its text below it.
+        let read = if shown.contains("Copies of ") {
+            shown.split_whitespace().collect::<Vec<_>>().join(" ")
+        } else {
+            side_text(&shown, has_stores)
+        };
+        assert!(read.contains(&*without_pointing(text)), "{text}\n{shown}");
     }
     assert_eq!((first_entries.len(), longest), (1, 6));
 }
@@ -67,9 +75,11 @@ fn the_presenter_view_suggests_a_larger_font_once_and_hides_the_keys() {
 /// The lecture refers to timer bars and written values, so both must show at every usable size.
 #[test]
 fn the_first_screen_of_a_lecture_says_how_to_go_on() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    window.sees("n: next").keys("PgDn").misses("PgDn");
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        presenter::present_lecture(&mut window.app);
+        window.sees("n: next").keys("PgDn").misses("PgDn");
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! `m` marks a moment, and `Y` returns to it after a question.
 
+use crate::support::lectures::lecture_names;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::{assert_is_reproduced, write_session};
@@ -155,18 +156,37 @@ fn the_run_before_a_reopened_edit_is_looked_for_with_last_but_not_in_a_browser()
 
 #[test]
 fn a_lecture_returns_to_the_marked_page_and_goes_on() {
-    for pages in 1..8 {
-        for question in ["1 x s s", "PgDn PgDn", "PgDn 2 x s"] {
-            let mut window = TestWindow::shipped("lecture");
-            window.keys(&"PgDn ".repeat(pages));
-            let place = |it: &TestWindow| (moment(it), it.app.simulation.page());
-            let mut undisturbed = TestWindow { app: window.app.clone(), size: window.size };
-            window.keys("m Enter").keys(question);
-            let mut again = reopened(&whole_text(&window.app.simulation));
-            for keys in ["Y", "PgDn", "PgDn"] {
-                let expected = place(undisturbed.keys(keys));
-                assert_eq!(place(window.keys(keys)), expected, "{pages} {question} {keys}");
-                assert_eq!(place(again.keys(keys)), expected, "{pages} {question} {keys}");
+    for name in lecture_names() {
+        for pages in 1..8 {
+            for question in ["1 x s s", "PgDn PgDn", "PgDn 2 x s"] {
+                let mut window = TestWindow::shipped(name);
+                window.keys(&"PgDn ".repeat(pages));
+                let place = |it: &TestWindow| (moment(it), it.app.simulation.page());
+                let mut undisturbed = TestWindow { app: window.app.clone(), size: window.size };
+                window.keys("m Enter").keys(question);
+                let mut again = reopened(&whole_text(&window.app.simulation));
+                for keys in ["Y", "PgDn", "PgDn"] {
+                    let expected = place(undisturbed.keys(keys));
+                    assert_eq!(place(window.keys(keys)), expected, "{pages} {question} {keys}");
+                    assert_eq!(place(again.keys(keys)), expected, "{pages} {question} {keys}");
+                }
+            }
+        }
+    }
+}
+
+/// Both lectures go back to a mark, so their pages lie on several branches.
+#[test]
+fn the_earlier_pages_of_a_resumed_lecture_have_their_own_clusters() {
+    let place = |it: &TestWindow| (it.app.simulation.page(), moment(it));
+    for name in lecture_names() {
+        let mut window = TestWindow::shipped(name);
+        let page_count = window.app.simulation.pages().counts().expect("it has texts").all;
+        window.keys(&"PgDn ".repeat(page_count));
+        let mut again = reopened(&whole_text(&window.app.simulation));
+        for key in ["PgUp", "PgDn"] {
+            for turn in 1..page_count {
+                assert_eq!(place(again.keys(key)), place(window.keys(key)), "{name}: {key} {turn}");
             }
         }
     }
