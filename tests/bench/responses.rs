@@ -4,6 +4,8 @@
 //! copy. It prints the time to open it, the median and the maximum of all responses, and each response that is too slow.
 //! Words after `--` select the runs whose name contains one of them. `--all` prints every response, and `--only=KEYS`
 //! tries only those keys, for a profiler.
+//!
+//! The first search in the help builds its index. A terminal does that on another thread, but this benchmark counts it.
 
 #[path = "figures.rs"]
 mod figures;
@@ -18,7 +20,7 @@ use granary::play::parse_play;
 use granary::session::{At, OpenPlay, Simulation};
 use granary::tui::frontends::window::Window;
 use granary::tui::state::App;
-use granary::tui::toolkit::input::{Input, Key};
+use granary::tui::toolkit::input::{Input, Key, name};
 use inputs::{LINES, NAMED_KEYS, PHRASES, key_named};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -111,8 +113,7 @@ fn opened(text: &str) -> Simulation {
 /// Every key alone, the keys that belong together, and the typed lines, each with its name.
 fn sequences() -> Vec<(String, Vec<Input>)> {
     let keys = ('!'..='~').map(Key::char).chain(NAMED_KEYS.map(Key::plain));
-    let mut sequences: Vec<_> =
-        keys.map(|key| (granary::tui::toolkit::input::name(key), vec![Input::Key(key)])).collect();
+    let mut sequences: Vec<_> = keys.map(|key| (name(key), vec![Input::Key(key)])).collect();
     for phrase in PHRASES.replace('#', "2").split('|') {
         let words = phrase.split_whitespace().filter(|word| *word != "wait");
         let inputs = words.map(|word| Input::Key(key_named(word))).collect();
