@@ -205,7 +205,8 @@ impl<T: Dated> Branches<T> {
 
     /// The items of the path, newest first.
     pub fn newest_first(&self) -> impl Iterator<Item = &T> {
-        self.path.iter().rev().flat_map(|prefix| self.items_of(*prefix).rev())
+        let prefixes = self.path.iter().rev().filter(|prefix| prefix.count > 0);
+        prefixes.flat_map(|prefix| self.items_of(*prefix).rev())
     }
 
     /// The items on the path to the end of a branch, in order.

@@ -113,6 +113,8 @@ struct SessionWriter {
 pub(in crate::session) struct StepNumbers {
     /// Never empty.
     stretches: Vec<Stretch>,
+    /// For each branch, the index of its newest stretch that has steps.
+    newest_stretches: Vec<Option<usize>>,
     /// The moment after the last statement.
     here: Moment,
 }
@@ -123,13 +125,15 @@ struct Stretch {
     /// The number of the last step before this stretch.
     number_before: u64,
     start: Moment,
+    /// The index of the previous stretch with steps on the same branch.
+    previous: Option<usize>,
 }
 
 impl Default for StepNumbers {
     fn default() -> Self {
         // Step 1 is `FIRST_STATEMENT`.
-        let first = Stretch { number_before: 1, start: Moment::default() };
-        Self { stretches: vec![first], here: Moment::default() }
+        let first = Stretch { number_before: 1, start: Moment::default(), previous: None };
+        Self { stretches: vec![first], newest_stretches: Vec::new(), here: Moment::default() }
     }
 }
 
@@ -145,13 +149,18 @@ impl StepNumbers {
         let last = self.stretches.len() - 1;
         self.stretches[last].start.branch = here.branch;
         self.here = here;
+        self.newest_stretches.resize(self.newest_stretches.len().max(here.branch.0 + 1), None);
+        let newest = &mut self.newest_stretches[here.branch.0];
+        if here.steps > self.stretches[last].start.steps && *newest != Some(last) {
+            self.stretches[last].previous = newest.replace(last);
+        }
     }
 
     /// Records a jump to a moment. An empty stretch is dropped.
     pub fn jump(&mut self, to: Moment) {
         let last = self.last();
         self.stretches.pop_if(|stretch| stretch.number_before == last);
-        self.stretches.push(Stretch { number_before: last, start: to });
+        self.stretches.push(Stretch { number_before: last, start: to, previous: None });
         self.here = to;
     }
 
@@ -161,29 +170,25 @@ impl StepNumbers {
         if next_index == 0 {
             return Some(Moment::default());
         }
-        let last_number = match self.stretches.get(next_index) {
-            Some(next) => next.number_before,
-            None => self.last(),
-        };
-        if number > last_number {
+        if number > self.last_of(next_index - 1) {
             return None;
         }
-        let Stretch { number_before, start } = self.stretches[next_index - 1];
+        let Stretch { number_before, start, .. } = self.stretches[next_index - 1];
         Some(Moment { steps: start.steps + number - number_before, ..start })
     }
 
-    /// The number of the step that leads to a moment.
+    /// The number of the last step of the stretch at this index.
+    fn last_of(&self, index: usize) -> u64 {
+        self.stretches.get(index + 1).map_or_else(|| self.last(), |next| next.number_before)
+    }
+
+    /// The number of the step that leads to a moment. A writer puts each step into a stretch of the branch that recorded it.
     fn number(&self, moment: Moment, tree: &Tree) -> Option<u64> {
-        let mut last_number = self.last();
-        for &Stretch { number_before, start } in self.stretches.iter().rev() {
-            let end_steps = start.steps + last_number - number_before;
-            let steps_of_stretch = start.steps + 1..=end_steps;
-            if steps_of_stretch.contains(&moment.steps) && tree.passes(start.branch, moment) {
-                return Some(number_before + moment.steps - start.steps);
-            }
-            last_number = number_before;
-        }
-        None
+        let newest = *self.newest_stretches.get(tree.owner(moment).branch.0)?;
+        let mut indexes = std::iter::successors(newest, |index| self.stretches[*index].previous);
+        let index = indexes.find(|index| self.stretches[*index].start.steps < moment.steps)?;
+        let Stretch { number_before, start, .. } = self.stretches[index];
+        Some(number_before + moment.steps - start.steps).filter(|it| *it <= self.last_of(index))
     }
 }
 
