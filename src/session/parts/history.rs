@@ -16,7 +16,7 @@ use std::ops::Deref;
 #[derive(Clone, Debug)]
 pub(in crate::session) struct ObservedHistory {
     history: History,
-    feed: Feed,
+    feed: Box<Feed>,
     /// The moment that the last undo led to. Going forward from there does not redo the action.
     undone_at: Option<Moment>,
     chaos_actions: ChaosActions,
@@ -37,7 +37,7 @@ impl ObservedHistory {
     pub fn new(history: History) -> Self {
         Self {
             history,
-            feed: Feed::default(),
+            feed: Box::default(),
             undone_at: None,
             chaos_actions: ChaosActions::default(),
             buffer: EventBuffer::default(),
