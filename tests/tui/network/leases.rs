@@ -137,6 +137,7 @@ fn now_says_that_a_round_trip_outlasts_a_lease() {
     ] {
         let mut window = after(3, &format!("{LEASE}; {line}; tick 60")).sized(250, 40);
         window.sees(&format!("and a round trip at least {ticks}."));
+        window.sized(80, 24).sees("s1 has no lease: one lasts");
     }
     after(3, &format!("{LEASE}; latency s1 1; tick 30")).misses("s1 has no lease");
 }

@@ -22,7 +22,7 @@ pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: 
         }
         sentences.extend(describe_wait(wait));
     } else if let Some(problem) = describe_lease_problem(facts) {
-        sentences.truncate(1);
+        sentences.truncate(usize::from(!matches!(situation, Situation::Led { .. })));
         sentences.push(problem);
     } else if let Some(leader) = facts.lease_holder() {
         if matches!(
