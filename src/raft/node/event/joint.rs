@@ -113,6 +113,11 @@ impl JointCount {
         format!("{} ({}: {self})", count_of(counted.len(), plural), counted.listed())
     }
 
+    /// Whether more than half of each set is counted. With a rule off, fewer can be enough.
+    pub(super) fn are_majorities(self) -> bool {
+        [self.old, self.new].iter().all(|set| set.counted > set.voters / 2)
+    }
+
     /// Whether exactly one set has its majority.
     #[cfg(feature = "sim")]
     pub(crate) fn has_one_majority(self) -> bool {

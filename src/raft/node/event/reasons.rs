@@ -239,6 +239,15 @@ impl CommitCause {
             Self::Counted { term, current, .. } if term != current => {
                 format!("#{index} is from term {term}, not from its own term {current}")
             }
+            // The rule comes first, because a narrow pane cuts off the end.
+            Self::Counted { term, holders, joint: IfJoint(Some(counts)), .. }
+                if counts.are_majorities() =>
+            {
+                format!(
+                    "it counts a majority of each set ({}: {counts}), and #{index} is from its own term {term}",
+                    holders.listed()
+                )
+            }
             Self::Counted { term, holders, needed, joint, .. } => {
                 format!(
                     "it counts {}, needs {}, and #{index} is from its own term {term}",
