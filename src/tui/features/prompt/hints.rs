@@ -83,7 +83,7 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
     let (word, rest) = first_word(text);
     if let Some(statement) = as_change_of_voters(app, verb, rest) {
         return format!(
-            "`{verb}` changes one server; to change several at once, type `{statement}`"
+            "`{verb}` changes one server; to change several at once, type `{statement}`. For the unsafe way, see `help figure 10`"
         );
     }
     if let Some(statement) = as_other_change(app, verb, rest) {

@@ -12,6 +12,7 @@ use crate::tui::state::App;
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::words::keys_for_server;
 
+const WITHOUT_JOINT: &str = "to do without joint consensus, type `break one-change-at-a-time`, and `add` each server. `help figure 10` has all steps";
 const HINT_WORDS: &str = "hint hints answer solution solve";
 const TIME_VERBS: &str = "run wait sleep advance forward skip continue tick";
 const ELECTION_VERBS: &str = "make force let become promote leader lead";
@@ -41,6 +42,9 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         return Some(advice.to_owned());
     }
     let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
+    if has_any("joint joint-consensus jointconsensus") && has_any("off break disable no skip") {
+        return Some(WITHOUT_JOINT.to_owned());
+    }
     let is_about_time = is_one_of(verb, TIME_VERBS);
     // In `wait until s2 is back`, it is a server that comes back.
     let mut words = rest.split_whitespace().filter(|word| !is_number(word));

@@ -1,5 +1,6 @@
 //! The lines of the help that Enter can run: keys, actions, statements, settings, lessons and plays.
 
+use super::answers::{ANSWERS, Answer};
 use super::words::usual_spelling;
 use super::{HelpAction, HelpItem, NOTHING_TO_OPEN, titled};
 use crate::session::ShippedPlay;
@@ -220,7 +221,7 @@ fn has_keywords(text: &str, keywords: &[(&str, Cow<'_, str>)]) -> bool {
     keywords.iter().all(|(typed, usual)| has(typed) || (usual != typed && has(usual)))
 }
 
-/// A figure's own plays, then the lessons and plays that refer to it.
+/// A figure's own plays, then the lessons and plays that refer to it, and the steps that show it by hand.
 pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
     let Some(figure) = figures::numbered(number) else {
         let about =
@@ -246,6 +247,11 @@ pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
     });
     let mut lines = vec![HelpItem::heading("Lessons and plays")];
     lines.extend(plays.into_iter().map(play_line));
+    let answers = ANSWERS.iter().filter(|it| it.play == figure.name);
+    let recipes =
+        answers.filter(|it| it.phrasings[0].starts_with(&format!("How do I show {name} ")));
+    let line = |it: &Answer| HelpItem::answer(it.phrasings[0], it.text(true).to_owned(), it.play);
+    lines.extend(titled("By hand", recipes.map(line).collect()));
     lines
 }
 
