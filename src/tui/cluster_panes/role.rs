@@ -37,6 +37,7 @@ pub(crate) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
         ServerStatus::Learner => (signs.outside, "learner"),
         ServerStatus::Removed => (signs.outside, "removed"),
         ServerStatus::New if node.has_lost_disk() => (signs.outside, "wiped"),
+        ServerStatus::New if view.is_not_added(node) => (signs.outside, "not added"),
         ServerStatus::New => (signs.outside, "new"),
         ServerStatus::Paused => (signs.held, view.cluster.paused_word()),
         ServerStatus::Down => (signs.down, "DOWN"),
@@ -156,7 +157,7 @@ pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen:
         }
     } else if view.repair_checks().is_none()
         || !shows_next_indexes(view)
-        || is_unaware_of_removal(view, node)
+        || view.is_out_unawares(node)
     {
         draw_timer(view, node, pen);
     }
@@ -164,18 +165,11 @@ pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen:
 
 pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
-    if is_unaware_of_removal(view, node) {
+    if view.is_out_unawares(node) {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
     } else if let Some(timer) = view.timers().timer(node.id()) {
         pen.number(timer.ticks_left, TIMER_WIDTH - 1, timer.number_style(theme));
     }
-}
-
-/// A removed server often never learns of its removal, and carries on as if it were a member.
-fn is_unaware_of_removal(view: &View<'_>, node: NodeView<'_>) -> bool {
-    view.shows().viewpoint.is_none()
-        && view.facts.is_removed(node.id())
-        && view.server_status(node) != ServerStatus::Removed
 }
 
 /// The leader's nextIndex for a follower whose log is being checked or repaired.

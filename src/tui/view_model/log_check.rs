@@ -270,7 +270,9 @@ impl LogChecks {
             && view.stepped_rpc().is_none()
             && view.listed_message().is_none()
             && Prose::topic(view).is_none()
-            && (Rest::of(view.cluster).is_some() || !view.facts.reach.has_majority(self.leader))
+            && (Rest::of(view.cluster).is_some()
+                || !view.facts.reach.has_majority(self.leader)
+                || view.change_just_committed().is_some())
     }
 
     /// Returns the check that an append asks for, or that a rejection reports. `None` if the follower does not get as

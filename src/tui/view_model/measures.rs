@@ -30,10 +30,11 @@ impl View<'_> {
         area.map(|area| self.row(pane).extent(self, area)).unwrap_or_default()
     }
 
-    /// Whether the presenter view is showing: it is on, it fits, and nothing but a text or the Answers pane is open.
+    /// Whether the presenter view is showing: it is on, it fits, and nothing but a text, an alarm or the Answers pane is open.
     pub(crate) fn shows_presenter(&self, layout: &Layout) -> bool {
         let ui = self.ui;
-        let has_no_overlay_but_text = matches!(ui.top_pane(), None | Some(Pane::Text));
+        let has_no_overlay_but_text =
+            matches!(ui.top_pane(), None | Some(Pane::Text | Pane::Alarm));
 
         self.shows_only_logs()
             || (ui.display.presents() && ui.shown_answers().is_some())

@@ -1,33 +1,43 @@
 //! The change of members that a frame shows. The Members box and the presenter view's picture both draw it.
 
 use super::{ServerStatus, View, words};
-use crate::raft::ids::{Index, NodeSet};
-use crate::raft::node::{Event, Role, RuleName};
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::node::{Event, Role, RuleName, Tally};
 use crate::session::milestones::Kind;
 use crate::sim::cluster::{Fact, NodeView};
 use crate::sim::explain::claim::VoterSet;
-use crate::sim::explain::facts::change::{Change, ChangeStep, Counted, SetTally};
-use crate::sim::explain::wording::change::describe_change;
+use crate::sim::explain::facts::change::{Change, Counted, SetTally};
+use crate::sim::explain::wording::change::{describe_change, describe_disjoint};
 use std::cmp::Reverse;
 
 /// The most key events, and the most entries of one commit, that are searched for a change that has just been committed.
 const SEARCHED_MAX: usize = 64;
 
 pub(crate) struct ShownChange<'a> {
-    pub(crate) change: Change<'a>,
+    subject: Subject<'a>,
     pub(crate) counted: Counted,
     /// One for each row.
     pub(crate) tallies: Vec<SetTally>,
 }
 
+#[derive(Clone, Copy)]
+enum Subject<'a> {
+    Change(Change<'a>),
+    /// An unsafe change has let two leaders win one term. Each has a row for its own voters.
+    TwoLeaders([Tally; 2]),
+}
+
 impl ShownChange<'_> {
     /// What the rows count: `copies of C_new (#3)`, or `votes for s2 in term 3`.
     pub(crate) fn title(&self) -> String {
-        let Change { server, index: change_index, entry, step, .. } = self.change;
+        let Change { server, index: change_index, entry, step, .. } = match self.subject {
+            Subject::Change(change) => change,
+            Subject::TwoLeaders(_) => return "votes for two leaders of one term".to_owned(),
+        };
         let id = server.id();
-        match (self.counted, step.name()) {
-            (Counted::Copies(index), Some(name)) if index == change_index && entry.is_some() => {
-                format!("copies of {name} (#{index})")
+        match (self.counted, step) {
+            (Counted::Copies(index), Some(step)) if index == change_index && entry.is_some() => {
+                format!("copies of {} (#{index})", step.entry_name())
             }
             (Counted::Copies(index), _) => format!("copies of #{index}"),
             (Counted::Votes, _) if server.role() == Some(Role::PreCandidate) => {
@@ -39,7 +49,10 @@ impl ShownChange<'_> {
 
     /// Whose count decides, and what the change waits for.
     pub(crate) fn status(&self, view: &View<'_>) -> String {
-        describe_change(&view.facts, self.change, self.counted, &self.tallies)
+        match self.subject {
+            Subject::Change(it) => describe_change(&view.facts, it, self.counted, &self.tallies),
+            Subject::TwoLeaders(votes) => describe_disjoint(votes),
+        }
     }
 
     /// The servers of all rows. Each has the same column in every row.
@@ -47,19 +60,47 @@ impl ShownChange<'_> {
         self.tallies.iter().flat_map(|it| it.tally.voters().iter()).collect()
     }
 
-    /// `old`, `new` or `all`. `None` if the voters do not change.
-    pub(crate) fn row_name(&self, row: SetTally) -> Option<&'static str> {
-        (self.tallies.len() > 1).then_some(match row.set {
-            VoterSet::Old => "old",
-            VoterSet::New => "new",
-            VoterSet::Both => "all",
+    /// The server whose copies or votes a row counts.
+    pub(crate) fn counter(&self, row: SetTally) -> NodeId {
+        match self.subject {
+            Subject::Change(change) => change.server.id(),
+            Subject::TwoLeaders(_) => row.tally.server(),
+        }
+    }
+
+    /// `old`, `new`, `all`, or a leader's name as in `s2's`. `None` if the voters do not change.
+    pub(crate) fn row_name(&self, row: SetTally) -> Option<String> {
+        (self.tallies.len() > 1).then(|| match (self.subject, row.set) {
+            (Subject::TwoLeaders(_), _) => format!("{}'s", self.counter(row)),
+            (_, VoterSet::Old) => "old".to_owned(),
+            (_, VoterSet::New) => "new".to_owned(),
+            (_, VoterSet::Both) => "all".to_owned(),
         })
+    }
+
+    /// The learners' names, or `none`, if only they change.
+    pub(crate) fn learners(&self) -> Option<String> {
+        let Subject::Change(Change { learners, .. }) = self.subject else { return None };
+        let names = if learners.is_empty() { "none".to_owned() } else { learners.listed() };
+        (self.tallies.len() == 1).then_some(names)
     }
 }
 
 impl<'a> View<'a> {
+    /// The rows of two leaders whose majorities share no server.
+    pub(crate) fn two_leaders(&self) -> Option<ShownChange<'a>> {
+        let votes =
+            self.facts.disjoint_majorities().filter(|_| self.shows().viewpoint.is_none())?;
+        let tallies = votes.map(|tally| SetTally { set: VoterSet::Both, tally, decides: true });
+        let subject = Subject::TwoLeaders(votes);
+        Some(ShownChange { subject, counted: Counted::Votes, tallies: tallies.into() })
+    }
+
     /// The change for the Members box: that of an election, or else the leader's, or else that of the best running log.
     pub(crate) fn change_in_box(&self) -> Option<ShownChange<'a>> {
+        if let Some(shown) = self.two_leaders() {
+            return Some(shown);
+        }
         if let Some(change) = self.open_candidate().and_then(|it| self.incomplete_change(it)) {
             return Some(self.shown_change(change, Counted::Votes));
         }
@@ -76,12 +117,17 @@ impl<'a> View<'a> {
     /// The change for the presenter view. It gives way to an election that has nothing to do with it, and stays for the
     /// moments after its commit.
     pub(crate) fn change_in_picture(&self) -> Option<ShownChange<'a>> {
-        // Two rows cannot show changes that overlap, as those of Figure 10 do.
-        let may_overlap = !self.cluster.rules().is_on(RuleName::OneChangeAtATime);
-        if self.shows().viewpoint.is_some() || !self.shows().explanations || may_overlap {
+        if self.shows().viewpoint.is_some() || !self.shows().explanations {
             return None;
         }
-        let shown = self.change_in_box().filter(|it| !self.facts.is_complete(it.change));
+        // An old and a new row cannot show changes that overlap, as those of Figure 10 do.
+        let may_overlap = !self.cluster.rules().is_on(RuleName::OneChangeAtATime);
+        let two_leaders = self.two_leaders();
+        if may_overlap || two_leaders.is_some() {
+            return two_leaders;
+        }
+        let is_open = |it| matches!(it, Subject::Change(it) if !self.facts.is_complete(it));
+        let shown = self.change_in_box().filter(|it| is_open(it.subject));
         if self.open_candidate().is_some() {
             return shown.filter(|it| it.counted == Counted::Votes);
         }
@@ -92,7 +138,8 @@ impl<'a> View<'a> {
     }
 
     fn shown_change(&self, change: Change<'a>, counted: Counted) -> ShownChange<'a> {
-        ShownChange { change, counted, tallies: self.facts.count_by_set(change, counted) }
+        let tallies = self.facts.count_by_set(change, counted);
+        ShownChange { subject: Subject::Change(change), counted, tallies }
     }
 
     fn incomplete_change(&self, node: NodeView<'a>) -> Option<Change<'a>> {
@@ -100,7 +147,8 @@ impl<'a> View<'a> {
         // A server that has missed the end of a change is only out of date.
         let is_outdated = self.facts.committed_members().is_some_and(|it| it.joint.is_none())
             && change.entry.is_none_or(|it| self.facts.is_committed(it));
-        (!is_outdated && !self.facts.is_complete(change)).then_some(change)
+        let is_over = self.facts.is_complete(change) || self.facts.has_discarded_addition(node);
+        (!is_outdated && !is_over).then_some(change)
     }
 
     /// The candidate or pre-candidate to watch. There is none beside a leader that reaches a majority.
@@ -129,18 +177,17 @@ impl<'a> View<'a> {
             return Counted::Votes;
         }
         let is_committed = change.entry.is_none_or(|entry| self.facts.is_committed(entry));
-        if change.step == ChangeStep::Joint
-            && is_inherited
-            && is_committed
-            && log.last().term == term
-        {
+        if change.is_joint() && is_inherited && is_committed && log.last().term == term {
             return Counted::Copies(log.first_of_run(log.last_index()));
         }
         Counted::Copies(change.index)
     }
 
     /// The change that a leader has committed since the last action or election, while servers still learn of it.
-    fn change_just_committed(&self) -> Option<Change<'a>> {
+    pub(crate) fn change_just_committed(&self) -> Option<Change<'a>> {
+        if !self.cluster.has_changed_members() {
+            return None;
+        }
         let recent = self.simulation.milestones().key_events().take(SEARCHED_MAX);
         let recent =
             recent.take_while(|it| !matches!(it.kind, Kind::Action | Kind::Election | Kind::Win));

@@ -93,11 +93,13 @@ impl<'a> View<'a> {
         events.iter().any(|it| it.kind == Kind::Deletion && it.event.node == Some(server))
     }
 
-    /// Whether a log has been repaired since the user last acted, and `N` leads back through that repair.
+    /// Whether a log has been repaired since the user last acted, and `N` leads back through that repair. A
+    /// newcomer's catching up belongs to its change of members.
     pub(crate) fn can_review_repair(&self) -> bool {
         let recent = self.simulation.milestones().key_events().take(REPAIR_EVENTS_MAX);
         !self.simulation.narrator().has_pages()
             && recent.take_while(|it| it.kind != Kind::Action).any(|it| it.kind == Kind::CatchUp)
+            && self.change_just_committed().is_none()
     }
 }
 

@@ -108,13 +108,13 @@ impl<'a> View<'a> {
         self.leading_candidates().first().copied()
     }
 
-    /// The candidates of the highest term that has any, the one with the most votes first. Those that have missed their
-    /// removal count only if there are no others.
+    /// The candidates of the highest term that has any, the one with the most votes first. [Outsiders](Self::is_outsider)
+    /// count only if there are no others.
     pub(crate) fn leading_candidates(&self) -> Vec<NodeView<'a>> {
         let mut candidates: Vec<_> =
             self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate)).collect();
-        if !candidates.iter().all(|node| self.has_missed_removal(*node)) {
-            candidates.retain(|node| !self.has_missed_removal(*node));
+        if !candidates.iter().all(|node| self.is_outsider(*node)) {
+            candidates.retain(|node| !self.is_outsider(*node));
         }
         let term = candidates.iter().map(|node| node.hard_state().term).max();
         candidates.retain(|node| Some(node.hard_state().term) == term);
@@ -122,9 +122,22 @@ impl<'a> View<'a> {
         candidates
     }
 
-    /// Whether a server counts votes among voters that no longer include it, and that may be shown.
-    pub(crate) fn has_missed_removal(&self, node: NodeView<'_>) -> bool {
-        self.shows().viewpoint.is_none() && self.facts.has_missed_removal(node)
+    /// Whether a server counts votes among voters that do not include it, and that may be shown.
+    pub(crate) fn is_outsider(&self, node: NodeView<'_>) -> bool {
+        self.shows().viewpoint.is_none() && self.facts.is_outsider(node)
+    }
+
+    /// Whether a server carries on as a member, although it was removed or its addition was discarded. It often never
+    /// learns of that.
+    pub(crate) fn is_out_unawares(&self, node: NodeView<'a>) -> bool {
+        self.shows().viewpoint.is_none()
+            && (self.facts.is_removed(node.id()) || self.facts.has_discarded_addition(node))
+            && self.server_status(node) != ServerStatus::Removed
+    }
+
+    /// Whether a server's addition was refused or discarded, and that may be shown.
+    pub(crate) fn is_not_added(&self, node: NodeView<'_>) -> bool {
+        self.shows().viewpoint.is_none() && self.facts.is_not_added(node.id())
     }
 
     /// The number of votes that count for a server.

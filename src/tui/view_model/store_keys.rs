@@ -39,7 +39,7 @@ impl Exclusion {
         } else if node.is_paused() && view.is_replay() && !shows_last_known(view) {
             Some(Self::Silent)
         } else {
-            (knows_members && view.facts.is_not_added(id)).then_some(Self::NotAdded)
+            view.is_not_added(node).then_some(Self::NotAdded)
         }
     }
 

@@ -127,9 +127,37 @@ fn a_server_with_a_majority_of_one_set_is_not_called_a_minority() {
 }
 
 #[test]
-fn the_projector_shows_no_rows_for_the_overlapping_changes_of_figure_10() {
+fn the_projector_shows_rows_in_figure_10_only_for_the_two_leaders() {
     let mut window = TestWindow::shipped("figure-10");
     window.keys("V").press_until("n", |it| it.misses("Copies of").is_at_end_of_play());
+    window.sees("s1's").sees("s5's").sees("2 of 3").sees("3 of 5");
+}
+
+#[test]
+fn the_end_of_a_change_is_not_told_as_a_repair() {
+    for (line, entry, index) in
+        [("members s1 s2 s3 s4 s5 s6", "C_new", 3), ("add s5", "The new membership", 2)]
+    {
+        let mut window = super::elected(4, false).sized(100, 30);
+        window.line(line).press_until("n", |it| leaders_commit(it) >= Index(index));
+        let now = super::now_text(&mut window);
+        assert!(
+            now.starts_with(&format!("{entry} is committed: the change is complete.")),
+            "{now}"
+        );
+        window.misses("review the repair");
+        if entry == "C_new" {
+            window.sees("ok after");
+        }
+        window.keys("c k=1 Enter").misses("the change is complete");
+    }
+}
+
+#[test]
+fn the_reason_for_a_joint_commit_begins_with_the_rule() {
+    let mut window = super::elected(4, false).sized(100, 30);
+    next_until_committed(window.line("members s1 s2 s3 s5"), 2);
+    window.sees("it counts a majority of each set");
 }
 
 #[test]

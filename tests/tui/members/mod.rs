@@ -3,7 +3,9 @@
 mod by_hand;
 mod joint;
 mod members_box;
+mod outsiders;
 mod picture;
+mod unsafe_changes;
 
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
@@ -45,11 +47,11 @@ fn errors_about_new_servers_suggest_the_next_free_name() {
 }
 
 #[test]
-fn the_members_pane_shows_both_majorities_until_a_change_completes() {
+fn the_members_pane_ignores_the_old_voters_until_a_change_completes() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").line("settle").misses("Members").line("add s1 s4");
-    window.sees("─ Members ─").sees("before 1 of 3, needs 2  s1 s2 s3");
-    window.sees("now    1 of 4, needs 3  s1 s2 s3 s4  ▮▯▯·").sees("▏1  +s4\n");
+    window.sees("─ Members ─").sees("old 1 of 3, ignored  s1 s2 s3\n");
+    window.sees("new 1 of 4, needs 3  s1 s2 s3 s4  ▮▯▯·").sees("▏1  +s4\n");
     window.line("settle").misses("Members").sees("s4  ● follower");
     window.line("learner s1 s5").line("settle").sees("s5  ○ learner").sees("1✓ ○s5");
 }

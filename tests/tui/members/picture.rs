@@ -14,7 +14,7 @@ const SIZES: [(u16, u16); 2] = [(80, 24), (120, 30)];
 #[derive(PartialEq, Debug)]
 struct Row {
     servers: Vec<u64>,
-    /// The servers with a check mark below their name.
+    /// The servers that are marked as having the entry, or as having voted.
     marked: Vec<u64>,
     count: String,
     verdict: String,
@@ -28,8 +28,10 @@ fn row(window: &mut TestWindow, name: &str) -> Option<Row> {
     let count_at = first.len() - "1 of 3".len();
     let names = (7..count_at).filter(|x| first[*x] == 's');
     let id = |x: usize| u64::from(first[x + 1].to_digit(10).expect("a server's number"));
-    let is_marked =
-        |x: &usize| second.iter().take(count_at).skip(x - 3).take(5).any(|it| *it == '✓');
+    let marks = (7..count_at.min(second.len())).filter(|x| ['✓', '#', 'h'].contains(&second[*x]));
+    let nearest_name = |mark: usize| names.clone().min_by_key(|x| x.abs_diff(mark));
+    let marked: Vec<_> = marks.filter_map(nearest_name).collect();
+    let is_marked = |x: &usize| marked.contains(x);
     Some(Row {
         servers: names.clone().map(id).collect(),
         marked: names.filter(is_marked).map(id).collect(),
@@ -90,6 +92,14 @@ fn each_milestone_of_a_change_shows_which_voters_have_the_entry() {
                 window.misses("nextIndex for").shown().contains("the change is complete")
             });
         }
+    }
+}
+
+#[test]
+fn a_copy_is_not_marked_like_a_committed_entry() {
+    for line in ["members s2 s5", "add s5", "members s2 s5; tick; crash s2"] {
+        let mut window = elected(4, false);
+        window.keys("V").line(line).sees("has #2").misses("✓ #").misses("✓ down");
     }
 }
 

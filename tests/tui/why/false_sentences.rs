@@ -94,7 +94,7 @@ const TABLE: &[Case] = &[
         &["0 of 2 voters NO QUORUM"],
         &[],
     ),
-    case("tick 19; add s6; tick 9; remove s2", "frame", &["now    0 of 5, needs 3"], &[]),
+    case("tick 19; add s6; tick 9; remove s2", "frame", &["new 0 of 5, needs 3"], &[]),
     case(
         "cluster 3; set noop off; elect s1; settle; submit x=1; settle; add s4; deliver s1->s2; deliver s1->s3; crash s1; restart s1; elect s2; settle",
         "frame",
@@ -104,7 +104,7 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; elect s1; settle; sync s2 off; remove s3; flush",
         "frame",
-        &["now    1 of 2, needs 2"],
+        &["new 1 of 2, needs 2"],
         &[],
     ),
     // A server's belief is not stated as a fact.

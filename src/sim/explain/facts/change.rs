@@ -5,6 +5,7 @@ use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::wire::members_of;
 use crate::raft::log::{Entry, Members};
 use crate::raft::node::Tally;
+use crate::raft::node::event::JointStep;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::claim::{Claim, VoterSet};
 
@@ -16,20 +17,17 @@ pub(crate) struct Change<'a> {
     pub(crate) index: Index,
     /// `None` if the configuration is only in the snapshot.
     pub(crate) entry: Option<Entry<'a>>,
-    pub(crate) step: ChangeStep,
+    /// `None` for the only entry of a change that concerns one server.
+    pub(crate) step: Option<JointStep>,
     old: NodeSet,
     new: NodeSet,
     pub(crate) learners: NodeSet,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ChangeStep {
-    /// The only entry of a change that concerns one server.
-    Single,
-    /// `C_old,new`.
-    Joint,
-    /// `C_new`.
-    New,
+impl Change<'_> {
+    pub(crate) fn is_joint(self) -> bool {
+        self.step == Some(JointStep::Begin)
+    }
 }
 
 /// What is counted.
@@ -57,18 +55,17 @@ impl<'a> Facts<'a> {
             None => server.members_at(index),
         };
         let (step, old, new) = if let Some(joint) = members.joint {
-            (ChangeStep::Joint, joint.old, joint.new)
+            (Some(JointStep::Begin), joint.old, joint.new)
         } else {
             let before = self.view.members_before(entry?)?;
-            let step = if before.joint.is_some() { ChangeStep::New } else { ChangeStep::Single };
-            (step, before.old_voters(), members.voters)
+            (before.joint.map(|_| JointStep::End), before.old_voters(), members.voters)
         };
         Some(Change { server, index, entry, step, old, new, learners: members.learners })
     }
 
     /// Whether the last entry of a change is committed, whether or not its server knows that.
     pub(crate) fn is_complete(&self, change: Change<'_>) -> bool {
-        change.step != ChangeStep::Joint && change.entry.is_some_and(|it| self.is_committed(it))
+        !change.is_joint() && change.entry.is_some_and(|it| self.is_committed(it))
     }
 
     /// The count among the old voters and among the new. There is only one count if they are the same, and a third if the
@@ -113,6 +110,15 @@ impl<'a> Facts<'a> {
             tallies.push(tally);
         }
         tallies
+    }
+
+    /// The votes of two leaders of one term, if they won majorities that share no server, as in Figure 10.
+    pub(crate) fn disjoint_majorities(&self) -> Option<[Tally; 2]> {
+        let mut leaders = self.leaders();
+        let (first, second) = (leaders.next()?, leaders.next()?);
+        let votes = [self.votes(first)?, self.votes(second)?];
+        let are_disjoint = votes[0].counted().intersection(votes[1].counted()).is_empty();
+        (are_disjoint && votes.iter().all(|it| it.is_majority() && !it.is_joint())).then_some(votes)
     }
 
     /// The disks that hold the last entry of a server's snapshot.

@@ -103,11 +103,23 @@ impl Facts<'_> {
         is_removed
     }
 
-    /// Whether a server's removal is committed, but its own log still has it as a voter. It cannot win, because the others
-    /// have a later configuration in their logs.
-    pub(crate) fn has_missed_removal(&self, node: NodeView<'_>) -> bool {
+    /// Whether a server's own log has it as a voter, although its removal is committed or its addition was discarded. It
+    /// cannot win, because the others have later entries in their logs.
+    pub(crate) fn is_outsider(&self, node: NodeView<'_>) -> bool {
         node.raft().is_some_and(|raft| raft.members().voters.contains(node.id()))
-            && self.is_removed(node.id())
+            && (self.is_removed(node.id()) || self.has_discarded_addition(node))
+    }
+
+    /// Whether the entry that adds a server is in its own log, but can never be committed: an entry from a later term has
+    /// been committed without it.
+    pub(crate) fn has_discarded_addition(&self, node: NodeView<'_>) -> bool {
+        let is_overtaken = |&(holder, through): &(NodeId, Index)| {
+            let term = self.view.node(holder).and_then(|it| it.log().term_at(through));
+            term > Some(node.log().last().term)
+        };
+        self.is_not_added(node.id())
+            && node.members().all().contains(node.id())
+            && self.committed.logs.iter().any(is_overtaken)
     }
 
     /// Whether a member has restarted after losing its disk, and has got nothing back yet.

@@ -5,8 +5,9 @@ use crate::raft::log::Entry;
 use crate::raft::node::event::JointStep;
 use crate::raft::node::event::words::joined;
 use crate::raft::node::{RaftNode, Role, Tally};
+use crate::sim::cluster::NodeView;
 use crate::sim::explain::claim::VoterSet;
-use crate::sim::explain::facts::change::{Change, ChangeStep, Counted, SetTally};
+use crate::sim::explain::facts::change::{Change, Counted, SetTally};
 use crate::sim::explain::facts::{Facts, UncommittedReason};
 
 /// Says whose count decides, and what the change waits for. `tallies` are those of `counted`.
@@ -19,8 +20,8 @@ pub(crate) fn describe_change<'a>(
     let Change { server, index, step, .. } = change;
     let id = server.id();
     let knows_commit = server.commit_index() >= index;
-    if knows_commit && step != ChangeStep::Joint {
-        return format!("{} is committed: the change is complete.", subject(step));
+    if knows_commit && !change.is_joint() {
+        return describe_completion(step);
     }
     if counted == Counted::Votes {
         let lacking = facts.votes(server).and_then(Tally::lacking);
@@ -33,7 +34,7 @@ pub(crate) fn describe_change<'a>(
     if let Some(entry) = change.entry.filter(|it| !knows_commit && !facts.is_committed(*it)) {
         return describe_uncommitted(facts, change, entry, tallies);
     }
-    if step != ChangeStep::Joint {
+    if !change.is_joint() {
         return format!("#{index} is committed, but {id} does not know that yet.");
     }
     let state = match change.entry {
@@ -52,25 +53,25 @@ pub(crate) fn describe_change<'a>(
     format!("{state} {next}")
 }
 
+/// Says that the last entry of a change is committed.
+pub(crate) fn describe_completion(step: Option<JointStep>) -> String {
+    format!("{} is committed: the change is complete.", subject(step))
+}
+
+/// Names the [majorities](Facts::disjoint_majorities) of two leaders.
+pub(crate) fn describe_disjoint([first, second]: [Tally; 2]) -> String {
+    let votes = |it: Tally| format!("{} won with {}", it.server(), it.counted().listed());
+    format!("{}, and {}. No server is in both majorities.", votes(first), votes(second))
+}
+
 /// The entry's name at the start of a sentence.
-fn subject(step: ChangeStep) -> &'static str {
-    step.name().unwrap_or("The new membership")
+fn subject(step: Option<JointStep>) -> &'static str {
+    step.map_or("The new membership", JointStep::entry_name)
 }
 
 /// The entry's name within a sentence.
-fn name(step: ChangeStep) -> &'static str {
-    step.name().unwrap_or("the new membership")
-}
-
-impl ChangeStep {
-    /// The paper's name for the entry, if it has one.
-    pub(crate) fn name(self) -> Option<&'static str> {
-        match self {
-            Self::Single => None,
-            Self::Joint => Some(JointStep::Begin.entry_name()),
-            Self::New => Some(JointStep::End.entry_name()),
-        }
-    }
+fn name(step: Option<JointStep>) -> &'static str {
+    step.map_or("the new membership", JointStep::entry_name)
 }
 
 fn in_force(facts: &Facts<'_>, change: Change<'_>) -> &'static str {
@@ -139,7 +140,7 @@ fn describe_quorum(facts: &Facts<'_>, change: Change<'_>, tallies: &[SetTally]) 
         _ if own.is_joint() => own.needs(),
         Some(VoterSet::Both) => format!("any {needed} voters, because both-majorities is off"),
         _ if own.voters().len() == 1 => "the only voter".to_owned(),
-        Some(VoterSet::New) if change.step == ChangeStep::New => {
+        Some(VoterSet::New) if change.step == Some(JointStep::End) => {
             format!("{needed} of the new voters")
         }
         _ => format!("{needed} of the {} voters", own.voters().len()),
@@ -166,4 +167,39 @@ fn describe_outgoing(facts: &Facts<'_>, change: Change<'_>) -> Option<String> {
             )
         }
     })
+}
+
+/// The sentence about a removed server that can still campaign.
+pub(crate) fn describe_removal(facts: &Facts<'_>, node: NodeView<'_>) -> Option<String> {
+    let id = node.id();
+    node.raft()?.may_campaign().ok()?;
+    facts.is_removed(id).then(|| {
+        if facts.is_outsider(node) {
+            format!("{id} was removed, and does not know it.")
+        } else {
+            format!("{id} does not know that its removal is committed.")
+        }
+    })
+}
+
+/// The sentences about the servers that campaign because of a [discarded addition](Facts::has_discarded_addition).
+pub(crate) fn describe_discarded(facts: &Facts<'_>) -> Vec<String> {
+    let servers = facts.servers_where(|it| facts.is_outsider(it) && !facts.is_removed(it.id()));
+    let (are, they) = match servers.len() {
+        0 => return Vec::new(),
+        1 => ("is a voter", "it keeps"),
+        _ => ("are voters", "they keep"),
+    };
+    let keeps_asking = |node: NodeView<'_>| {
+        facts.view.nodes().all(|leader| leader.progress(node.id()).is_none())
+            && facts.runs_out_in(node).is_some()
+            && node.raft().is_some_and(|raft| !raft.settings().prevote)
+    };
+    let mut sentences = vec![format!("{} {are} only in a discarded entry.", joined(servers))];
+    // A sentence about several leaders would come in between, and "they" would seem to mean those.
+    let leaders = facts.servers_where(|node| node.role() == Some(Role::Leader));
+    if leaders.len() <= 1 && servers.iter().filter_map(|id| facts.view.node(id)).all(keeps_asking) {
+        sentences.push(format!("With no heartbeats, {they} asking for votes."));
+    }
+    sentences
 }

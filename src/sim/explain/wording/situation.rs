@@ -2,6 +2,7 @@
 //!
 //! Later sentences are left out if there is no room, so none may depend on a later one.
 
+use super::change::{describe_discarded, describe_removal};
 use super::latency::{describe_round_trip, describe_slow_candidate, describe_write_time};
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
 use super::reads::{add_reads, describe_lease_problem};
@@ -20,8 +21,6 @@ use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
-/// Follows the name of a server that [has missed its removal](Facts::has_missed_removal).
-pub(crate) const MISSED_REMOVAL: &str = "was removed, and does not know it";
 
 /// What the sentences depend on, besides the situation.
 pub(crate) struct SituationContext<'a> {
@@ -436,8 +435,14 @@ fn describe_disturbed(
             });
             let leader = leader.or(reached.map(|it| format!("{} is paused.", it.server())));
             let removals =
-                context.facts.view.nodes().filter_map(|it| describe_removal(context, it));
-            return transfers.chain(leader).chain(removals).chain(candidacies).collect();
+                context.facts.view.nodes().filter_map(|it| describe_removal(context.facts, it));
+            let discarded = describe_discarded(context.facts).into_iter();
+            return discarded
+                .chain(transfers)
+                .chain(leader)
+                .chain(removals)
+                .chain(candidacies)
+                .collect();
         }
         Disturbance::SlowRoundTrip(round_trip) => format!("A {round_trip}."),
         Disturbance::Paused(id) => format!("{id} is paused."),
@@ -455,19 +460,6 @@ fn describe_disturbed(
         }
     };
     [fault].into_iter().chain(leader).collect()
-}
-
-/// The sentence about a removed server that can still campaign.
-fn describe_removal(context: &SituationContext<'_>, node: NodeView<'_>) -> Option<String> {
-    let id = node.id();
-    node.raft()?.may_campaign().ok()?;
-    if context.facts.has_missed_removal(node) {
-        return Some(format!("{id} {MISSED_REMOVAL}."));
-    }
-    context
-        .facts
-        .is_removed(id)
-        .then(|| format!("{id} does not know that its removal is committed."))
 }
 
 /// `New messages to s1 are lost.` Returns `None` unless that covers all faulty links.

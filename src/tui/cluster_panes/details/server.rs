@@ -76,7 +76,7 @@ pub(crate) fn word(view: &View<'_>, node: NodeView<'_>) -> String {
         ServerStatus::New if view.facts.membership(node) == MemberStatus::Joining => {
             "new: its log does not name it yet".to_owned()
         }
-        ServerStatus::New => "new: not a member".to_owned(),
+        ServerStatus::New => "not a member".to_owned(),
         ServerStatus::Paused => view.cluster.paused_word().to_owned(),
         ServerStatus::Down => "down".to_owned(),
         ServerStatus::Damaged => "its disk is damaged".to_owned(),

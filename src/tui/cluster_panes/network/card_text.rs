@@ -17,6 +17,7 @@ pub(super) fn role_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> 
     let shorter: &[&str] = match view.server_status(node) {
         ServerStatus::Leader => &["LEADER"],
         ServerStatus::Stale => &["stale"],
+        ServerStatus::New if view.is_not_added(node) => &["out"],
         ServerStatus::Damaged => &["DAMAGED", "DOWN"],
         _ => &[],
     };

@@ -285,6 +285,9 @@ impl<'v, 'a> Card<'v, 'a> {
     /// Draws the name, and beside it the term, or the vote if the card has no row for that.
     fn draw_title(&self, pen: &mut Pen<'_>) {
         self.draw_name(pen.room() >= TEXT_WIDTH_USUAL, pen);
+        if stands_alone(self.view) && self.view.is_out_unawares(self.node) {
+            pen.text(" out", self.title_style.bold());
+        }
         let term = self.node.hard_state().term;
         let is_in_mixed_election = self.mixes_terms && !self.votes.is_empty();
         let wordings = if self.area.height == 2 {

@@ -10,6 +10,7 @@ pub(super) mod rpc;
 
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::situation::Situation;
+use crate::sim::explain::wording::change;
 use crate::sim::explain::wording::names::Naming;
 use crate::sim::explain::wording::situation::{self, SituationContext};
 use crate::tui::state::layout::Layout;
@@ -77,6 +78,16 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
     }
 }
 
+/// The sentences about servers that campaign although they are no members, for the presenter view.
+pub(crate) fn outsider_sentences(view: &View<'_>) -> Vec<String> {
+    if !is_wanted(view) {
+        return Vec::new();
+    }
+    let outsiders = view.cluster.nodes().filter(|it| view.is_outsider(*it));
+    let removals = outsiders.filter_map(|it| change::describe_removal(&view.facts, it));
+    change::describe_discarded(&view.facts).into_iter().chain(removals).collect()
+}
+
 /// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
 pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
     if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos().is_some() {
@@ -134,7 +145,9 @@ fn all_sentences<'a>(
     area: Rect,
 ) -> Vec<String> {
     let mut deletion = view.deletion_sentences_by(naming);
-    let current = sentences(view, situation, naming);
+    let completion = view.change_just_committed().map(|it| change::describe_completion(it.step));
+    let current: Vec<_> =
+        completion.into_iter().chain(sentences(view, situation, naming)).collect();
     let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
         && view.facts.read_wait().is_none();
     if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {

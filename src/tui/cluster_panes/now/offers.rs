@@ -216,7 +216,7 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
                 Vec::from(round_trip.remedies().map(|text| Offer::statement(&text)))
             }
             Disturbance::Paused(id) => vec![resume(id)],
-            _ => Vec::from_iter(heal(view)),
+            _ => heal(view).map_or_else(|| against_outsider(view), |it| vec![it]),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
         Situation::MinorityLeader { reached, successor, favourite } => Vec::from_iter(
@@ -273,10 +273,23 @@ fn deliver(view: &View<'_>) -> Option<Offer> {
 
 fn restart(view: &View<'_>) -> Option<Offer> {
     let can_return = |node: &NodeView<'_>| {
-        !node.is_up() && node.damage().is_none() && !view.facts.is_removed(node.id())
+        let is_member = !view.facts.is_removed(node.id()) && !view.facts.is_not_added(node.id());
+        !node.is_up() && node.damage().is_none() && is_member
     };
     let down = view.cluster.nodes().find(can_return)?.id();
     has_digit(down).then(|| restart_server(down))
+}
+
+/// The ways to keep a server that is no member from deposing leaders.
+fn against_outsider(view: &View<'_>) -> Vec<Offer> {
+    let Some(node) = view.cluster.nodes().find(|it| view.is_outsider(*it)) else {
+        return Vec::new();
+    };
+    let id = node.id();
+    let is_heeded = node.raft().is_some_and(|raft| !raft.settings().checks_quorum());
+    let setting = is_heeded.then(|| Offer::statement("set checkquorum on"));
+    let crash = has_digit(id).then(|| Offer::on(id, BindingId::Crash, &format!("crash {id}")));
+    setting.into_iter().chain(crash).collect()
 }
 
 fn resume(server: NodeId) -> Offer {

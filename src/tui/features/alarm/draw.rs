@@ -1,9 +1,11 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
+use crate::sim::check::{Invariant, Violation};
+use crate::tui::cluster_panes::members;
 use crate::tui::feed::caption::remark_on_stale_answer;
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Alarm,
@@ -24,16 +26,10 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
     let mut sheet = Sheet { is_alarm: true, ..Sheet::titled(name) };
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
-        let feed = view.simulation.feed();
-        let event =
-            feed.get(feed.position_of(violation.event)).filter(|it| it.id == violation.event);
-        if let Some(remark) = event.and_then(|it| remark_on_stale_answer(view.row_context(), it)) {
-            sheet.text(remark);
-        }
+        sheet.rows.extend(stale_answer(view, violation));
     }
-    if view.ui.alarm.open.as_ref().is_some_and(|alarm| alarm.has_cancelled_command) {
-        sheet.text("Your command has ended early.");
-    }
+    sheet.rows.extend(view.two_leaders().into_iter().flat_map(|it| members::rows(view, &it)));
+    sheet.rows.extend(remarks(view));
     // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.
     if let Some(earliest) = view.simulation.violations().first()
         && !violations.contains(earliest)
@@ -45,4 +41,34 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
         sheet.text(format!("{} ({}): {}", invariant.word, invariant.source, invariant.sentence));
     }
     sheet
+}
+
+/// The alarm in brief, as the presenter view's text. `None` unless it is open.
+pub(crate) fn presenter_rows(view: &View<'_>) -> Option<Vec<SheetRow>> {
+    let violations = view.ui.alarm.violations();
+    let first = violations.first()?;
+    let what = words::sentence(&format!("{first}, {}", first.circumstances()));
+    let title = format!("{} {}", view.theme.signs.no, sheet(view).name);
+    let mut rows = vec![SheetRow::Bold(title), SheetRow::Bright(what)];
+    rows.extend(stale_answer(view, first).into_iter().chain(remarks(view)));
+    rows.push(SheetRow::Text(format!("What must hold: {}", first.invariant.row().sentence)));
+    Some(rows)
+}
+
+fn stale_answer(view: &View<'_>, violation: &Violation) -> Option<SheetRow> {
+    let feed = view.simulation.feed();
+    let event =
+        feed.get(feed.position_of(violation.event)).filter(|it| it.id == violation.event)?;
+    remark_on_stale_answer(view.row_context(), event).map(SheetRow::Text)
+}
+
+fn remarks(view: &View<'_>) -> impl Iterator<Item = SheetRow> {
+    let is_harmless =
+        view.simulation.violations().iter().all(|it| it.invariant == Invariant::QuorumsOverlap);
+    let has_cancelled = view.ui.alarm.open.as_ref().is_some_and(|it| it.has_cancelled_command);
+    let remarks = [
+        is_harmless.then_some("So far this is only a risk: two majorities may share no server."),
+        has_cancelled.then_some("Your command has ended early."),
+    ];
+    remarks.into_iter().flatten().map(|it| SheetRow::Text(it.to_owned()))
 }

@@ -1,7 +1,6 @@
 //! The candidates in the top line: those of the highest term, with their votes.
 
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::wording::situation::MISSED_REMOVAL;
 use crate::tui::view_model::View;
 use crate::tui::view_model::sheet::fractions;
 
@@ -11,9 +10,11 @@ pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
     let candidates = view.leading_candidates();
     let Some(first) = candidates.first() else { return Vec::new() };
     let sign = view.theme.signs.candidate;
-    if view.has_missed_removal(*first) {
+    if view.is_outsider(*first) {
         let name = format!("{sign} {}", first.id());
-        return vec![format!("{name} {MISSED_REMOVAL}"), format!("{name} was removed"), name];
+        let fate = if view.facts.is_removed(first.id()) { "removed" } else { "not added" };
+        let brief = format!("{name} was {fate}");
+        return vec![format!("{brief}, and does not know it"), brief, name];
     }
     let candidacies: Vec<_> = candidates.iter().map(|node| view.candidacy(*node)).collect();
     let mut wordings = vec![format!("{sign} {}", candidacies.join(", "))];

@@ -334,7 +334,7 @@ fn connectivity_field(view: &View<'_>) -> Line<'static> {
 
 /// The field for violations and disabled rules, which is shown at any width. If there are none, it shows whether chaos
 /// is on.
-fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
+pub(crate) fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     let is_wide = width >= WIDTH_WITH_SAFETY_TEXT;
     let mut spans = Vec::new();

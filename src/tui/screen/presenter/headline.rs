@@ -30,9 +30,11 @@ pub(super) fn draw_headline(
     buffer: &mut Buffer,
 ) -> bool {
     let theme = view.theme;
-    let what_if = header::what_if_field(view, area.width);
-    let (area, right) = split_left(area, area.width - cells(what_if.width()));
-    Pen::on(buffer, right, 0, theme).line(&what_if);
+    // The leaders need the room, so the warnings always have their narrowest form.
+    let mut warnings = header::safety_field(view, 0);
+    warnings.extend(header::what_if_field(view, area.width));
+    let (area, right) = split_left(area, area.width.saturating_sub(cells(warnings.width())));
+    Pen::on(buffer, right, 0, theme).line(&warnings);
     let mut status = String::new();
     if let Some(mode) = header::mode_name(view, area.width) {
         let _ = write!(status, "{mode}  ");
@@ -50,7 +52,7 @@ pub(super) fn draw_headline(
     }
     if view.frame.scene() == Some(Scene::Election)
         && view.shows().majority
-        && let Some(candidate) = view.first_candidate().filter(|it| !view.has_missed_removal(*it))
+        && let Some(candidate) = view.first_candidate().filter(|it| !view.is_outsider(*it))
         && let Some(tally) = view.facts.votes(candidate)
     {
         let _ = match tally.halves() {

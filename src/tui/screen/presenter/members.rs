@@ -2,7 +2,6 @@
 //!
 //! A server has the same column in every row, so that the audience sees which servers count twice.
 
-use crate::raft::ids::NodeSet;
 use crate::raft::log::HardState;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
@@ -72,9 +71,7 @@ pub(super) fn draw(
     for (row, area) in shown.tallies.iter().zip(&areas) {
         draw_row(view, shown, *row, *area, buffer);
     }
-    if shown.tallies.len() == 1 {
-        let learners = shown.change.learners;
-        let names = if learners.is_empty() { "none".to_owned() } else { learners.listed() };
+    if let Some(names) = shown.learners() {
         let text = format!("learners (not counted):  {names}");
         Pen::on(buffer, areas[1], 0, theme).text(&text, theme.loud());
     }
@@ -97,7 +94,7 @@ fn draw_row(
     let first_line = area.height.saturating_sub(CARD_HEIGHT_MIN) / 2;
     let style = if decides { theme.loud().bold() } else { theme.label() };
     let name = shown.row_name(row);
-    Pen::on(buffer, area, first_line, theme).text(name.unwrap_or("voters"), style);
+    Pen::on(buffer, area, first_line, theme).text(name.as_deref().unwrap_or("voters"), style);
     if name.is_some() {
         Pen::on(buffer, area, first_line + 1, theme).text("voters", theme.label());
     }
@@ -115,7 +112,7 @@ fn draw_row(
         for (column, id) in (0..).zip(servers.iter()) {
             let card = Rect { x: area.x + column * pitch, width: pitch - 1, ..area };
             if let Some(node) = view.cluster.node(id).filter(|_| tally.voters().contains(id)) {
-                draw_card(view, shown, node, tally.counted(), card, buffer);
+                draw_card(view, shown, node, row, card, buffer);
             }
         }
         pitch * cells(servers.len())
@@ -147,12 +144,13 @@ fn draw_card(
     view: &View<'_>,
     shown: &ShownChange<'_>,
     node: NodeView<'_>,
-    counted: NodeSet,
+    row: SetTally,
     area: Rect,
     buffer: &mut Buffer,
 ) {
     let theme = view.theme;
-    let (id, counter) = (node.id(), shown.change.server);
+    let Some(counter) = view.cluster.node(shown.counter(row)) else { return };
+    let (id, counted) = (node.id(), row.tally.counted());
     let fitting = |texts: Vec<String>| words::first_that_fits(texts, area.width);
     let (symbol, _) = symbol_and_label(view, node);
     let name = fitting(vec![format!("{symbol} {id}"), format!("{symbol}{id}")]);
@@ -173,9 +171,10 @@ fn draw_card(
         && node.hard_state() == HardState { term, vote: Some(counter.id()) };
     let empty = theme.on_fill().text().patch(theme.card());
     let (mark, style) = match (shown.counted, counted.contains(id)) {
+        // Beside an entry, a check mark would mean that it is committed.
         (Counted::Copies(index), true) => {
             let term = counter.log().term_at(index).unwrap_or_default();
-            (fitting(vec![format!("{yes} #{index}"), yes.to_string()]), theme.solid(term).bold())
+            (fitting(vec![format!("has #{index}"), "has".to_owned()]), theme.solid(term).bold())
         }
         (Counted::Votes, true) => {
             (fitting(vec![format!("{yes} vote"), yes.to_string()]), theme.solid(term).bold())
@@ -190,7 +189,11 @@ fn draw_card(
         (true, true) => vec![name, theme.signs.free.to_string()],
         (true, false) => vec![name, fault],
         (false, false) if area.height == CARD_HEIGHT_MIN && counted.contains(id) => {
-            vec![name, fitting(vec![format!("{yes} {fault}"), mark])]
+            let with_fault = match shown.counted {
+                Counted::Copies(index) => format!("#{index}, {fault}"),
+                Counted::Votes => format!("{yes} {fault}"),
+            };
+            vec![name, fitting(vec![with_fault, mark])]
         }
         (false, _) => vec![name, mark, fault],
     };

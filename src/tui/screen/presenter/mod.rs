@@ -13,11 +13,12 @@ mod text;
 
 use super::bars::footer;
 use super::panes;
-use super::reading_column::page_lines;
+use super::reading_column::{page_lines, presenter_lines};
 use crate::session::Page;
 use crate::session::slide_show::SlideKind;
 use crate::tui::cluster_panes::logs::{self, TableKind, clients};
 use crate::tui::cluster_panes::{network, now, store};
+use crate::tui::features::alarm;
 use crate::tui::state::layout::{BAND_HEIGHT, Layout, split_left, split_top};
 use crate::tui::state::{ElectionAreas, Pane, Scene};
 use crate::tui::toolkit::pen::{Pen, cells, wipe};
@@ -120,7 +121,10 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) -> Dra
 fn fitted_text(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     let lines = match view.ui.display.medium().slide() {
         Some(page) => slide::lines(view, page, area),
-        None => text_lines(view, area),
+        None => match alarm::draw::presenter_rows(view) {
+            Some(rows) => presenter_lines(view, rows, area),
+            None => text_lines(view, area),
+        },
     };
     fit_lines(lines, area.height)
 }

@@ -135,6 +135,6 @@ fn situation_rows(view: &View<'_>) -> Vec<SheetRow> {
     if remarks.iter().any(|it| matches!(it, Remark::Note(_))) {
         return Vec::new();
     }
-    let text = now::presenter_sentences(view).join(" ");
+    let text = [now::presenter_sentences(view), now::outsider_sentences(view)].concat().join(" ");
     if text.is_empty() { Vec::new() } else { vec![SheetRow::blank(), SheetRow::Bright(text)] }
 }

@@ -101,3 +101,28 @@ fn random_runs_claim_nothing_false_during_joint_consensus() {
     assert!(wrong.is_empty(), "something false is claimed in the seeds {wrong:?}");
     assert!(coverage.has_judged(super::asking::JOINT_TALLY), "no count of two sets was judged");
 }
+
+#[test]
+fn the_sentences_about_discarded_and_completed_changes_are_true() {
+    let rolled_back = "settle; elect s3; settle; heal; tick 40; tick 7";
+    let cases = [
+        (
+            format!("add s5; split 25|134; {rolled_back}"),
+            "With no heartbeats, it keeps asking for votes",
+        ),
+        (
+            format!("members s2 s3 s5 s6; split 256|134; {rolled_back}"),
+            "With no heartbeats, they keep asking for votes",
+        ),
+        ("members s1 s2 s3; tick 4".to_owned(), "C_new is committed: the change is complete"),
+        ("add s5; tick 2".to_owned(), "The new membership is committed: the change is complete"),
+    ];
+    for (line, sentence) in cases {
+        let play = parse_play(&format!("cluster 4; elect s2; settle; {line}")).expect("a play");
+        let mut coverage = Coverage::default();
+        let verdict =
+            follow(play.setup.clone(), &actions_of(&play), |done| done > 2, &mut coverage);
+        assert_eq!(verdict, Ok(()), "{line}");
+        assert!(coverage.has_judged(sentence), "{line}");
+    }
+}

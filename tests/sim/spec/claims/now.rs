@@ -2,6 +2,7 @@
 //! they say of the future is tried on a copy of the run. A sentence that describes something as in progress is false once
 //! that is over. A sentence that has no judge fails the test.
 
+mod members;
 mod reads;
 
 use super::super::ids::Ids;
@@ -992,6 +993,7 @@ pub fn check(
             .chain(IRREGULAR_SENTENCES)
             .chain(LATENCY_SENTENCES)
             .chain(ONE_WAY_SENTENCES)
+            .chain(members::SENTENCES)
             .chain(reads::SENTENCES)
             .chain(reads::RARE_SENTENCES);
         let known = judges.find(|(known, _)| *known == pattern);

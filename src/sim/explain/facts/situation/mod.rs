@@ -202,8 +202,11 @@ impl<'a> Facts<'a> {
         let will_reject = !self.view.rules().is_pipelining()
             && node.hard_state().term <= leader.hard_state().term
             && fails_next_check(leader, node);
+        // A leader sends nothing to a server outside its configuration.
+        let will_delete =
+            || leader.progress(node.id()).is_some() && self.entry_to_delete(node).is_some();
         self.reach.obstacle(leader.id(), node.id()).is_none()
-            && (has_repair_message || will_reject || self.entry_to_delete(node).is_some())
+            && (has_repair_message || will_reject || will_delete())
     }
 
     /// Returns an entry that a server must delete: its first conflicting write, or its first conflicting no-op if it has no

@@ -134,6 +134,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 /// Whether the footer has something to say besides its hints for keys.
 pub(crate) fn has_message(view: &View<'_>, width: u16) -> bool {
     view.is_typing()
+        || view.ui.alarm.is_open()
         || status(view).is_some()
         || view.ui.delivery.receiver().is_some()
         || advice::text(view, width).is_some()
@@ -157,7 +158,7 @@ fn hints(view: &View<'_>, layout: &Layout, width: u16) -> Vec<KeyHint> {
     if view.ui.what_if.is_editing() {
         return editor_hints(view, width);
     }
-    if view.shows_presenter(layout) {
+    if view.shows_presenter(layout) && !view.ui.alarm.is_open() {
         return Vec::new();
     }
     let repeat_label = repeat_label(view);
