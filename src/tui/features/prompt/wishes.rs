@@ -33,13 +33,7 @@ pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
         && let Some(attempt) = app.simulation.attempt()
     {
         let (_, hint_count) = attempt.hints();
-        let advice = match (hint_count > 0, attempt.has_solution()) {
-            (true, true) => "press Esc; at the task, ? shows a hint, and n leads to the solution",
-            (true, false) => "press Esc; at the task, ? shows a hint",
-            (false, true) => "this task has no hints; press Esc, and n leads to the solution",
-            (false, false) => "this task comes with no hints and no solution",
-        };
-        return Some(advice.to_owned());
+        return Some(advise_on_task(hint_count > 0, attempt.has_solution()).to_owned());
     }
     let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
     if has_any("joint joint-consensus jointconsensus") && has_any("off break disable no skip") {
@@ -141,6 +135,15 @@ fn reword(app: &App, verb: &str, rest: &str) -> Option<String> {
         _ => return None,
     };
     read_as_play(app, &statement).is_ok().then(|| format!("did you mean `{statement}`?"))
+}
+
+fn advise_on_task(has_hints: bool, has_solution: bool) -> &'static str {
+    match (has_hints, has_solution) {
+        (true, true) => "press Esc; at the task, ? shows a hint, and n leads to the solution",
+        (true, false) => "press Esc; at the task, ? shows a hint",
+        (false, true) => "this task has no hints; press Esc, and n leads to the solution",
+        (false, false) => "this task comes with no hints and no solution",
+    }
 }
 
 /// `arguments` follow a verb such as `run`.
