@@ -155,6 +155,8 @@ fn a_snapshot_is_a_box_that_drops_its_state_and_then_its_words() {
     let mut window = after(3, "elect s1; settle; submit x=1; settle; snapshot s1").sized(60, 20);
     assert!(window.row("s1").contains("▏snapshot    #2 t1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; snapshot s1; repeat 9: submit x=1").sized(60, 20);
+    assert!(window.row("s1").contains("▏snapshot ▏"), "{}", window.shown());
+    window.line("submit token=abcdef1234567890");
     assert!(window.row("s1").contains("▏~1"), "{}", window.shown());
 }
 

@@ -85,6 +85,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
         mentioned: mentioned(view),
         marked: Vec::new(),
         log_ends,
+        snapshot_ends: snapshot_ends(view),
         is_typed: !view.cluster.setup().presets.is_empty(),
         cursor,
     };
@@ -92,6 +93,15 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
         Some(pair) => repair::outline(view, pair, outline),
         None => outline,
     }
+}
+
+/// The end of the shortest snapshot, and of the shortest on a server that is up. The boxes of the others are wider.
+fn snapshot_ends(view: &View<'_>) -> Vec<Index> {
+    let shortest = |includes_down: bool| {
+        let nodes = view.seen_nodes().filter(|node| includes_down || node.is_up());
+        nodes.map(|node| node.log().base().index).filter(|end| *end > Index::ZERO).min()
+    };
+    [true, false].into_iter().filter_map(shortest).collect()
 }
 
 /// While the frame is about a message that repairs a conflict: the compared entry, the first command on each side, and

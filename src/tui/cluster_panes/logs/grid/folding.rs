@@ -22,6 +22,8 @@ use std::ops::RangeInclusive;
 const SHORT_COMMAND_WIDTH: u16 = 14;
 /// The width of an entry with the longest command, and an ellipsis. The folds always leave this much.
 const LONGEST_ENTRY_WIDTH: u16 = COMMAND_WIDTH_MAX + 6;
+/// The width of a fold at the end of a snapshot: `▏snapshot t1`. The commands of older entries give way to it.
+const SNAPSHOT_WIDTH: u16 = 12;
 /// The folds get at most the pane's width divided by this number.
 const FOLDS_DIVISOR: u16 = 3;
 /// A conflict is short if its terms take at most the pane's width divided by this number.
@@ -140,7 +142,7 @@ impl Outline {
         let fold_width_min = shape.compact_width() + shape.added_width(1);
         let share = (pane / FOLDS_DIVISOR).min(pane.saturating_sub(LONGEST_ENTRY_WIDTH));
         let mut free = share.max(fold_width_min + 1);
-        let mut fits = true;
+        let (mut fits, mut has_labels) = (true, true);
         let mut last = self.cursor.as_ref().map_or(self.last, |(_, page)| *page.end());
         while last > Index::ZERO && fits {
             let first_hidden = builder.shown.range(..=last).next_back().map(|(it, _)| it.next());
@@ -157,21 +159,37 @@ impl Outline {
             let fold_width = width.max(columns(&words::entries(first, last)) + 1);
             let Some(rest) = free.checked_sub(fold_width.min(cells_width)) else { break };
             free = rest;
-            fits = if fold_width < cells_width {
-                builder.show_fold(first, last, fold_width)
-            } else {
-                builder.show_all_terms(&(first..=last))
-            };
+            if !self.snapshot_ends.contains(&last) || !builder.show_snapshot(first, last) {
+                fits = if fold_width < cells_width {
+                    builder.show_fold(first, last, fold_width)
+                } else {
+                    builder.show_all_terms(&(first..=last))
+                };
+                has_labels &= !self.snapshot_ends.contains(&last);
+            }
             last = first.prev();
         }
         for end in self.log_ends.iter().filter(|end| **end > Index::ZERO) {
+            if self.snapshot_ends.contains(end) && !builder.shown.contains_key(end) {
+                has_labels &= builder.show_snapshot(fold_start(*end), *end);
+            }
             fits &= builder.show(*end, Form::Compact);
         }
-        fits
+        fits && has_labels
     }
 }
 
 impl GridBuilder<'_> {
+    /// Shows the last hidden indexes of a snapshot with room for its name, if that fits. Returns whether it did.
+    fn show_snapshot(&mut self, first: Index, last: Index) -> bool {
+        let first = self.shown.range(first..last).next_back().map_or(first, |(it, _)| it.next());
+        if first == last {
+            return self.show(last, Form::Expanded);
+        }
+        let width = SNAPSHOT_WIDTH.max(columns(&words::entries(first, last)) + 1);
+        self.show_fold(first, last, width)
+    }
+
     /// Shows a range of hidden indexes in one cell, if that fits. Returns whether it did.
     fn show_fold(&mut self, first: Index, last: Index, width: u16) -> bool {
         self.shown.insert(last, width - self.widths.shape.compact_width());

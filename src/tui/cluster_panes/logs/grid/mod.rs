@@ -148,6 +148,8 @@ pub(super) struct Outline {
     pub(super) marked: Vec<Index>,
     /// Without their last entries, logs of different lengths would look alike.
     pub(super) log_ends: Vec<Index>,
+    /// The ends of the snapshots that need room for their label.
+    pub(super) snapshot_ends: Vec<Index>,
     /// The index under the user's cursor, and the page around it.
     pub(super) cursor: Option<(Index, RangeInclusive<Index>)>,
 }
