@@ -256,6 +256,11 @@ impl Checker {
         self.clients.record_answer(index);
     }
 
+    /// Whether the committed entry at an index is known to repeat a client's command, or to follow a later one.
+    pub(crate) fn is_retry(&self, index: Index) -> bool {
+        self.clients.sessions.as_ref().is_some_and(|sessions| sessions.retries.contains(&index))
+    }
+
     /// Checks that none of the entries just applied has executed a session's command a second time.
     pub(super) fn check_exactly_once(&mut self, cx: EventContext<'_>, first: Index, last: Index) {
         let Some(sessions) = &mut self.clients.sessions else {

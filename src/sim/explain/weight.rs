@@ -38,7 +38,7 @@ pub enum Class {
     Refusal,
     /// A leader commits, or must not commit an entry that a majority has.
     Commit,
-    /// A follower rejects an append.
+    /// A follower rejects an append, or a server skips a repeated command.
     Rejection,
     /// A leader steps down.
     StepDown,
@@ -72,6 +72,7 @@ impl Class {
             | Fact::Healed(_) => Self::Fault,
             Fact::Answered { outcome: Outcome::Refused(_), .. } => Self::Refusal,
             Fact::Answered { .. } => Self::Answer,
+            Fact::Repeated(_) => Self::Rejection,
             Fact::Copied { .. }
             | Fact::Lost { .. }
             | Fact::Delayed { .. }
@@ -86,7 +87,6 @@ impl Class {
             | Fact::CrashArmed(_)
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. }
-            | Fact::Repeated(_)
             | Fact::ServerStarted => Self::Other,
         }
     }
@@ -222,6 +222,7 @@ pub(crate) fn is_intervention(event: &ClusterEvent) -> bool {
             | Fact::Written { .. }
             | Fact::Asked { .. }
             | Fact::Answered { .. }
+            | Fact::Repeated(_)
     )
 }
 

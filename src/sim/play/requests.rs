@@ -8,7 +8,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Outcome, RequestId};
-use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::cluster::{ClusterView, NodeView, looks_like_load};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -34,6 +34,14 @@ pub struct RequestRecord {
 }
 
 impl RequestRecord {
+    /// Whether it is a set, get or delete that does not come from `load`.
+    pub(crate) fn is_typed_command(&self) -> bool {
+        match &self.what {
+            Request::Set { key, value } => !looks_like_load(key, value),
+            request => request.as_command().is_some(),
+        }
+    }
+
     /// The write that had replaced the answer before the read began, if the answer is stale.
     pub(crate) fn replacing_write(&self) -> Option<&NewestWrite> {
         self.outcome.as_ref().and(self.unreflected_write.as_deref())
@@ -128,6 +136,18 @@ impl RequestLog {
         let id = self.last_answered?;
         let record = self.records.iter().rfind(|record| record.id == id)?;
         Some((record, self.has_newer_request))
+    }
+
+    /// The user's last command whose outcome is unknown, and which has not been sent again.
+    pub(crate) fn last_in_doubt(&self) -> Option<&RequestRecord> {
+        self.iter().rfind(|record| {
+            matches!(record.outcome, Some((Outcome::Unknown(_), _)))
+                && record.is_typed_command()
+                && !self.iter().any(|later| {
+                    let is_refused = matches!(later.outcome, Some((Outcome::Refused(_), _)));
+                    later.id > record.id && later.what == record.what && !is_refused
+                })
+        })
     }
 
     fn push(&mut self, record: RequestRecord) {

@@ -48,7 +48,9 @@ impl FeedRow {
 
     /// Whether the row may join one for another server.
     pub(super) fn can_merge(&self, feed: &FeedEvents<'_>) -> bool {
-        self.is_plain_step() && self.step_events(feed).next().is_some_and(can_share_row)
+        let can_merge =
+            |it: &ClusterEvent| can_share_row(it) || matches!(it.fact, Fact::Repeated(_));
+        self.is_plain_step() && self.step_events(feed).next().is_some_and(can_merge)
     }
 
     /// Whether the first servers of two rows did the same.
@@ -93,11 +95,13 @@ fn can_share_row(event: &ClusterEvent) -> bool {
 
 /// Whether two different servers did the same thing.
 fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
-    let (Fact::Node(decision_a), Fact::Node(decision_b)) = (&a.fact, &b.fact) else { return false };
     let differs_in_rule_off = a.off != b.off;
     if a.node == b.node || differs_in_rule_off {
         return false;
     }
+    let (Fact::Node(decision_a), Fact::Node(decision_b)) = (&a.fact, &b.fact) else {
+        return matches!(a.fact, Fact::Repeated(_)) && a.fact == b.fact;
+    };
     match (decision_a, decision_b) {
         (Event::Taken { first, last, .. }, Event::Taken { first: first_b, last: last_b, .. }) => {
             first == first_b && last == last_b && sender(a) == sender(b)

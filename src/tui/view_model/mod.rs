@@ -32,6 +32,7 @@ mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod prose;
 mod repair_pair;
+mod retries;
 pub(crate) mod sheet;
 mod status;
 pub mod store_keys;

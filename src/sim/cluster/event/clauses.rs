@@ -257,9 +257,9 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     let entry = wording.entries(index, index);
     sentence(
         if is_applied_again {
-            format!("applies {entry} anyway")
+            format!("{} {entry} anyway", wording.of("applies", "apply"))
         } else {
-            format!("does not apply {entry}")
+            format!("{} not apply {entry}", wording.does)
         },
         format!(
             "it is command {number} of c{client}, and #{done_by} already carried out that command or a later one"

@@ -20,6 +20,7 @@ pub(crate) mod links;
 pub(crate) mod log_tree;
 pub mod reach;
 pub(crate) mod reads;
+pub(crate) mod retries;
 pub mod server_status;
 pub(crate) mod situation;
 pub mod stores;
@@ -417,6 +418,17 @@ impl<'a> Facts<'a> {
                 format!("{to}'s disk does not sync")
             }
             None => return None,
+        })
+    }
+
+    /// Whether a follower's reply is in flight that would raise the leader's nextIndex for it.
+    pub(crate) fn is_progress_in_flight(&self, leader: NodeView<'_>, follower: NodeId) -> bool {
+        let Some(progress) = leader.progress(follower) else { return false };
+        let reply = (follower, leader.id(), leader.hard_state().term);
+        let envelopes = self.view.messages_in_flight().map(|flight| &flight.envelope);
+        envelopes.filter(|it| (it.from, it.to, it.term) == reply).any(|it| match it.message {
+            Message::InstallSnapshotReply { match_index } => match_index >= progress.next_index,
+            ref message => acknowledges(message, progress.next_index),
         })
     }
 }

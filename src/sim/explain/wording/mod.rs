@@ -19,17 +19,21 @@ pub(crate) mod removed;
 pub(crate) mod situation;
 
 use super::Explanation;
+use crate::raft::command::Serial;
 use crate::raft::ids::{NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
-use crate::raft::node::event::{CampaignCause, CommitHold, PrevoteDenial, VoteDenial};
+use crate::raft::node::event::{
+    CampaignCause, CommitHold, PrevoteDenial, SnapshotCause, VoteDenial,
+};
 use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
+use crate::raft::state::SessionEntry;
 use crate::raft::text::join_with;
 use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since, what_ended_wait};
 use crate::sim::cluster::event::reason_form::ReasonForm;
-use crate::sim::cluster::event::{ClusterEvent, Fact, UnknownReason};
+use crate::sim::cluster::event::{ClusterEvent, Fact, Retry, UnknownReason};
 pub(crate) use circumstances::{
     Circumstances, Events, OnCopy, are_in_same_step, is_circumstance, is_restart_after_wipe,
 };
@@ -126,6 +130,12 @@ pub(crate) fn unanswered_reason(why: UnknownReason) -> String {
 /// One sentence for the refusals of several servers, each of which has voted in this term.
 pub(crate) fn refusals_after_voting(voters: NodeSet) -> String {
     format!("{} refuse other candidates: they have already voted", join_with("and", voters.iter()))
+}
+
+/// Why a command with this serial number is skipped.
+fn describe_session(serial: Serial, SessionEntry { number, by }: SessionEntry) -> String {
+    let later = if number > serial.number { "later " } else { "" };
+    format!("c{}'s {later}command {number} was already applied at #{by}", serial.client)
 }
 
 /// Whether the ticks that an event counts may differ from those of the global clock. `None` if it counts none.
@@ -311,6 +321,15 @@ fn follow_up(
         Fact::Node(Event::Truncated { from, mine, .. }) => run
             .is_uncommitted(LogPosition { index: from, term: mine })
             .then(|| format!("{because}, and was never committed")),
+        Fact::Node(Event::Installed { from, why: SnapshotCause::TooShort { end }, .. }) => {
+            Some(format!("because {because}, and #{} was no longer in {from}'s log", end.next()))
+        }
+        // The event does not say which command was applied, but the session does until the client's next one.
+        Fact::Repeated(Retry { serial, index, done_by, .. }) => {
+            let session = run.cluster()?.node(event.node?)?.store().last_applied_for(serial.client);
+            let applied = describe_session(serial, session.filter(|it| it.by == done_by)?);
+            Some(format!("because #{index} is c{}:{}, and {applied}", serial.client, serial.number))
+        }
         Fact::Written { .. } => {
             let due = DiskWrite::of(event, run, wording).filter(|it| it.delays_reply)?.due;
             Some(format!("and cannot reply before that write finishes, which is due at tick {due}"))

@@ -122,17 +122,19 @@ fn describe_payload(
     describe_command: impl Fn(Command<'_>) -> String,
 ) -> Result<String, DecodeError> {
     let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
-    if let Some(Members { voters, learners, joint }) = members_of(bytes) {
-        let voters = match joint {
-            Some(Joint { old, new }) => {
-                format!("C_old,new (old {}, new {})", old.listed(), new.listed())
-            }
-            None => format!("members {}", voters.listed()),
-        };
-        let separator = if learners.is_empty() { "" } else { ", learners " };
-        return Ok(format!("{voters}{separator}{}", learners.listed()));
-    }
-    decode_command(bytes).map(describe_command)
+    members_of(bytes).map(members).map_or_else(|| decode_command(bytes).map(describe_command), Ok)
+}
+
+/// A configuration: `members s1 s2 s3, learners s4`.
+pub(crate) fn members(Members { voters, learners, joint }: Members) -> String {
+    let voters = match joint {
+        Some(Joint { old, new }) => {
+            format!("C_old,new (old {}, new {})", old.listed(), new.listed())
+        }
+        None => format!("members {}", voters.listed()),
+    };
+    let separator = if learners.is_empty() { "" } else { ", learners " };
+    format!("{voters}{separator}{}", learners.listed())
 }
 
 /// An entry's payload in short form: `x=7`, `del x`, `no-op`.

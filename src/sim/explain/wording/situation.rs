@@ -7,7 +7,7 @@ use super::latency::{describe_round_trip, describe_slow_candidate, describe_writ
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
 use super::reads::{add_reads, describe_lease_problem};
 use super::removed::describe_suffix;
-use super::{Circumstances, FORGOTTEN};
+use super::{Circumstances, FORGOTTEN, describe_session};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, Payload};
 use crate::raft::node::event::words::{count, entries, joined};
@@ -17,6 +17,7 @@ use crate::sim::explain::facts::Facts;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::links::{FaultyLink, LinkFault, as_one_way, has_filtered_link};
+use crate::sim::explain::facts::retries::session_of_write;
 use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
 
@@ -284,6 +285,11 @@ fn describe_commit(
         }
         Payload::Command(_) => name_write(context, entry, naming),
     };
+    let session = context.facts.view.node(leader).and_then(|it| session_of_write(it, entry));
+    if let Some((serial, session)) = session.filter(|(_, session)| session.by < entry.index) {
+        let reason = describe_session(serial, session);
+        return vec![format!("{leader} has committed {name}, but skips it."), format!("{reason}.")];
+    }
     let followers = if is_known_to_some {
         "Not all followers know yet."
     } else {

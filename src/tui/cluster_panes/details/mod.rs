@@ -71,13 +71,17 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         sheet.fact_with("on disks", view.facts.held(entry).listed(), copies.with_noun(unit));
     }
     let servers_knowing_commit = view.facts.know_commit_of(entry);
-    let has_applied = |node: &NodeView<'_>| {
-        node.applied_index() >= index && servers_knowing_commit.contains(node.id())
-    };
-    let servers_having_applied =
-        view.cluster.nodes().filter(has_applied).map(NodeView::id).collect();
+    let processed = view
+        .facts
+        .servers_where(|it| it.applied_index() >= index)
+        .intersection(servers_knowing_commit);
+    let skipped =
+        view.facts.servers_where(|it| view.has_skipped(it, entry)).intersection(processed);
     sheet.fact_with("committed at", nodes(servers_knowing_commit), "as far as each server knows");
-    sheet.fact("applied at", nodes(servers_having_applied));
+    sheet.fact("applied at", nodes(processed.difference(skipped)));
+    if !skipped.is_empty() {
+        sheet.fact_with("skipped at", nodes(skipped), "not new for its client");
+    }
     sheet.text("").text(words::entry_sentence(view, entry, &view.facts.fate(node, entry).long));
     add_client_request(view, LogPosition { index, term }, &mut sheet);
     add_index_on_every_server(view, index, &mut sheet);

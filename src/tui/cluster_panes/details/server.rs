@@ -6,10 +6,12 @@ use crate::raft::log::Entry;
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, RaftNode, Role};
+use crate::raft::state::{SessionEntry, Store};
 use crate::sim::cluster::event::ArmedCrash;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::reach::Direction;
 use crate::sim::explain::facts::server_status::{MemberStatus, TimerStatus};
+use crate::sim::explain::wording::names;
 use crate::sim::explain::wording::reads::missing_lease;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, lines};
@@ -19,8 +21,8 @@ use ratatui::text::{Line, Span};
 
 /// The most runs that are listed from the end of a log. A run is a stretch of entries with the same term.
 const RUNS_MAX: usize = 6;
-/// The most waiting requests that are listed.
-const WAITING_MAX: usize = 8;
+/// The most waiting requests or client sessions that are listed.
+const CLIENTS_MAX: usize = 8;
 /// Width of the bar that shows how much of the leader's log a peer has.
 const BAR_WIDTH: u64 = 9;
 
@@ -115,6 +117,23 @@ fn add_persistent_state(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) 
             format!("up to #{}", snapshot.last.index),
             format!("term {}, {keys}", snapshot.last.term),
         );
+        sheet.fact("  holds", names::members(snapshot.members));
+        add_sessions(&snapshot.store, "  session", sheet);
+    }
+}
+
+/// Adds the last command that a store has applied for each client (§8).
+fn add_sessions(store: &Store, label: &str, sheet: &mut Sheet) {
+    let mut sessions = store.sessions();
+    for (client, SessionEntry { number, by }) in sessions.by_ref().take(CLIENTS_MAX) {
+        sheet.fact(label, format!("c{client}: last command {number}, at #{by}"));
+    }
+    add_unlisted(sessions.count(), sheet);
+}
+
+fn add_unlisted(count: usize, sheet: &mut Sheet) {
+    if count > 0 {
+        sheet.text(format!("and {count} more"));
     }
 }
 
@@ -189,6 +208,7 @@ fn add_volatile_state(node: NodeView<'_>, sheet: &mut Sheet) {
     };
     sheet.fact_with("commitIndex", commit_index.to_string(), remark);
     sheet.fact_with("lastApplied", node.applied_index().to_string(), "applied to its store");
+    add_sessions(node.store(), "session", sheet);
     match node.leader() {
         Some(leader) if leader == node.id() => sheet.fact("leader", "itself"),
         Some(leader) => sheet.fact_with("leader", leader.to_string(), "as far as it knows"),
@@ -425,8 +445,8 @@ fn add_disk(node: NodeView<'_>, sheet: &mut Sheet) {
 
 fn add_waiting_clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     let mut waiting = node.waiting();
-    let requests: Vec<_> = waiting.by_ref().take(WAITING_MAX).collect();
-    let reads: Vec<_> = node.reads().take(WAITING_MAX).collect();
+    let requests: Vec<_> = waiting.by_ref().take(CLIENTS_MAX).collect();
+    let reads: Vec<_> = node.reads().take(CLIENTS_MAX).collect();
     if requests.is_empty() && reads.is_empty() {
         return;
     }
@@ -451,10 +471,7 @@ fn add_waiting_clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         };
         sheet.fact_with(request.to_string(), value, remark);
     }
-    let unlisted_count = waiting.count();
-    if unlisted_count > 0 {
-        sheet.text(format!("and {unlisted_count} more"));
-    }
+    add_unlisted(waiting.count(), sheet);
 }
 
 fn add_faults(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {

@@ -72,6 +72,7 @@ fn is_visible(view: &View<'_>, record: &RequestRecord) -> bool {
 fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
     let Some((_, answer_tick)) = &record.outcome else { return false };
     answer_tick.0 + ANSWER_TICKS > view.cluster.now().0
+        || view.retry_on_offer().is_some_and(|it| it.id == record.id)
 }
 
 /// Draws the client line. It omits the requests in `listed`, which the Clients list already shows.

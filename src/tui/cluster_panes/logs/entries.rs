@@ -1,7 +1,7 @@
 //! The parts of the Logs pane: the indexes, a server's entries and snapshot, and the mark of a compared entry.
 
 use super::entry_cell::{CellShape, EntryCell};
-use super::entry_text::cell_text;
+use super::entry_text::{cell_text, skip_note};
 use super::grid::{Column, Form, Grid};
 use super::snapshot_box::SnapshotBox;
 use crate::raft::ids::Index;
@@ -133,7 +133,8 @@ pub(super) fn cell(
     EntryCell {
         term: entry.term,
         command: if command_width > 0 {
-            cell_text(view, entry, command_width)
+            let note = skip_note(view, node, entry);
+            cell_text(view, entry, command_width.saturating_sub(columns(note))) + note
         } else {
             String::new()
         },

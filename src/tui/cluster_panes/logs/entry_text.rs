@@ -5,6 +5,7 @@ use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload};
 use crate::raft::node::event::JointStep;
 use crate::raft::node::{ChangeKind, MemberChange};
+use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::view_model::View;
 use crate::tui::view_model::shorten::{self, DISTINCT_WIDTH_MIN};
@@ -22,12 +23,19 @@ pub(crate) fn cell_text(view: &View<'_>, entry: Entry<'_>, width: u16) -> String
     shorten::command(view, command, width) + &serial
 }
 
-/// The columns that [`cell_text`] may take, which can exceed `width`. They do not depend on other entries.
+/// The columns that [`cell_text`] and [`skip_note`] may take, which can exceed `width`. They do not depend on other entries.
 pub(super) fn cell_width(view: &View<'_>, entry: Entry<'_>, width: u16) -> u16 {
     let Some((command, serial)) = client_command(view, entry) else {
         return columns(&word(view, entry));
     };
-    command_width(command, width.saturating_sub(columns(&serial))) + columns(&serial)
+    let notes = view.seen_nodes().map(|node| columns(skip_note(view, node, entry)));
+    let suffix_width = columns(&serial) + notes.max().unwrap_or(0);
+    command_width(command, width.saturating_sub(suffix_width)) + suffix_width
+}
+
+/// What follows [`cell_text`] in a server's own cell.
+pub(super) fn skip_note(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> &'static str {
+    if view.has_skipped(node, entry) { " skipped" } else { "" }
 }
 
 fn command_width(command: Command<'_>, width: u16) -> u16 {

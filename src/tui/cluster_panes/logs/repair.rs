@@ -8,7 +8,7 @@ use super::grid::{Form, Grid, Outline};
 use super::outline::first_indexes;
 use super::style::TableKind;
 use super::table::Table;
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Payload;
 use crate::raft::node::Role;
 use crate::raft::node::event::words::entries;
@@ -27,6 +27,7 @@ use crate::tui::view_model::words::first_that_fits;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 /// From this height on, a blank line follows the headline.
@@ -139,6 +140,9 @@ fn draw_next_index(
         return;
     };
     let (value, style) = match next_index_move(view, leader.id(), follower.id()) {
+        None if view.facts.is_progress_in_flight(leader, follower.id()) => {
+            (format!("{index} (reply in flight)"), theme.text())
+        }
         Some(moved) => (moved.text(theme), theme.loud().bold()),
         None => (index.to_string(), theme.text()),
     };
@@ -251,15 +255,28 @@ fn summary(view: &View<'_>, [leader, follower]: [NodeView<'_>; 2], grid: &Grid) 
         sentences.push(format!("{} {} {}.", follower.id(), deletion.verb(), deletion.described()));
     }
     let others = view.cluster.nodes().filter(|it| ![leader.id(), follower.id()].contains(&it.id()));
-    let (same, different): (Vec<_>, Vec<_>) =
-        others.partition(|it| view.facts.first_difference(*it, leader).is_none());
-    let name = leader.id();
-    for (servers, comparison) in [(same, "the same log as"), (different, "a different log from")] {
-        if !servers.is_empty() {
-            let names = join_with("and", servers.iter().map(|it| it.id()));
-            let verb = if servers.len() == 1 { "has" } else { "have" };
-            sentences.push(format!("{names} {verb} {comparison} {name}."));
-        }
+    let others: Vec<_> = others.map(|it| (compare_logs(view, it, leader), it.id())).collect();
+    for comparison in others.iter().map(|(comparison, _)| comparison).collect::<BTreeSet<_>>() {
+        let servers: NodeSet =
+            others.iter().filter(|it| it.0 == *comparison).map(|it| it.1).collect();
+        let verb = if servers.len() == 1 { "has" } else { "have" };
+        sentences.push(format!("{} {verb} {}.", join_with("and", servers.iter()), comparison.1));
     }
     sentences.join(" ")
+}
+
+/// Whether a server's log differs from the leader's, and what that server has. Each server compacts its log by itself.
+fn compare_logs(view: &View<'_>, node: NodeView<'_>, leader: NodeView<'_>) -> (bool, String) {
+    let name = leader.id();
+    if view.facts.first_difference(node, leader).is_some() {
+        return (true, format!("a different log from {name}"));
+    }
+    let [own, leaders] = [node, leader].map(|it| it.log().base().index);
+    let (first, last) = (own.min(leaders).next(), own.max(leaders));
+    let form = if own < leaders { "still in the log" } else { "in a snapshot" };
+    if own == leaders {
+        (false, format!("the same log as {name}"))
+    } else {
+        (false, format!("the same history as {name}, but with {} {form}", entries(first, last)))
+    }
 }

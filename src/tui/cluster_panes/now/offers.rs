@@ -16,6 +16,7 @@ use crate::sim::explain::facts::topics::Topic;
 use crate::sim::explain::why::ahead::Suggestion;
 use crate::sim::play::Instruction;
 use crate::sim::play::print::statement_text;
+use crate::sim::play::verbs::request_text;
 use crate::tui::cluster_panes::logs::{self, TableKind};
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
@@ -25,6 +26,8 @@ use crate::tui::view_model::{View, words};
 use ratatui::text::{Line, Span};
 
 pub(crate) const ZOOM_LABEL: &str = "full logs";
+const RETRY: &str = "retry";
+const RETRY_WIDTH_MAX: u16 = 22;
 
 /// A suggested key, and what it does.
 pub(crate) struct Offer {
@@ -113,11 +116,14 @@ impl Offer {
         Line::from(vec![Span::raw(" "), keycap, label])
     }
 
-    /// The keys that a click on the offer presses. A statement is typed, and the user confirms it.
+    /// The keys that a click on the offer presses. A statement or a retry is typed, and the user confirms it.
     pub(super) fn keys_for_click(&self, view: &View<'_>) -> Vec<Key> {
         let mut keys = self.keys(view);
         if self.binding == BindingId::CommandPrompt {
             keys.extend(self.label.chars().map(Key::char));
+        } else if let Some(record) = view.retry_on_offer().filter(|_| self.label.starts_with(RETRY))
+        {
+            keys.extend(request_text(&record.what).chars().map(Key::char));
         }
         keys
     }
@@ -313,9 +319,17 @@ fn heal(view: &View<'_>) -> Option<Offer> {
     if has_cut { Some(Offer::new(BindingId::Heal, "heal the network")) } else { None }
 }
 
+/// The command whose outcome is unknown, in brief.
+pub(crate) fn command_to_retry(view: &View<'_>) -> Option<String> {
+    Some(words::request_in_brief(view, &view.retry_on_offer()?.what, RETRY_WIDTH_MAX))
+}
+
 /// The offers for an idle cluster. A server that is down comes back before the next fault.
 fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
-    let write = Offer::new(BindingId::Write, "write");
+    let write = match command_to_retry(view) {
+        Some(command) => Offer::on(leader, BindingId::Write, &format!("{RETRY} {command}")),
+        None => Offer::new(BindingId::Write, "write"),
+    };
     if let Some(restart) = restart(view) {
         return vec![write, restart];
     }

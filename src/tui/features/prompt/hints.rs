@@ -22,7 +22,10 @@ const FOREIGN_COMMANDS: [(&str, &str); 10] = [
     ("exam problem", "type `practice` for an exam problem"),
     ("watch only", "press Esc, then a server's digit and J to follow its messages"),
     ("paper figure2 fig2", "type `textbook` to do only what Figure 2 says"),
-    ("status info ps top endpoint", "press Esc, then Enter for the details of the selected server"),
+    (
+        "status info ps top endpoint sessions",
+        "press Esc, then Enter for the details of the selected server",
+    ),
     ("ls keys", "press Esc, then K to show all keys of the store"),
     ("tail grep", "type `filter` and a server or a word"),
     ("failover move-leader replicaof", "type a line such as `transfer leader s2`"),

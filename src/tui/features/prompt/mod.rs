@@ -11,6 +11,7 @@ pub(crate) mod keys;
 pub(crate) mod new_cluster;
 mod preview;
 mod reading;
+mod retries;
 pub mod state;
 mod statements;
 mod verbs;

@@ -3,6 +3,7 @@
 use super::command::{Command, check_command, mark_names};
 use super::hints::{check_server, suggest_key};
 use super::new_cluster::{advise_new_cluster, read_new_cluster};
+use super::retries;
 use super::statements::read_statements;
 use super::verbs::read_window_command;
 use crate::raft::node::Role;
@@ -23,8 +24,11 @@ use crate::tui::toolkit::theme::Palette;
 pub(super) fn read_line(app: &App, kind: PromptKind, line: &str) -> Result<Command, String> {
     let command = match kind {
         PromptKind::Command => read_command(app, line)?,
-        PromptKind::Client => read_client_command(app, line, client_target(app))
-            .map_err(|error| suggest_key(app, line).unwrap_or(error))?,
+        PromptKind::Client => {
+            read_client_command(app, line, client_target(app)).map_err(|error| {
+                retries::advise(app, line).or_else(|| suggest_key(app, line)).unwrap_or(error)
+            })?
+        }
         PromptKind::Groups => {
             read_groups(app, line).map_err(|error| suggest_key(app, line).unwrap_or(error))?
         }

@@ -3,6 +3,7 @@
 use super::command::Command;
 use super::hints::{describe_error, suggest_setting};
 use super::reading::{read_client_command, read_command, read_groups, read_setting};
+use super::retries;
 use super::wishes::suggest_command;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
@@ -31,8 +32,9 @@ pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> 
         }
         _ if parts.iter().filter(|part| has_word(part, "as")).count() > 1 => return Err(error),
         [part] => {
-            return read_shorthand(app, part)
-                .map_err(|error| suggest_command(app, part).unwrap_or(error));
+            return read_shorthand(app, part).map_err(|error| {
+                retries::advise(app, part).or_else(|| suggest_command(app, part)).unwrap_or(error)
+            });
         }
         _ => {}
     }

@@ -93,6 +93,9 @@ impl<'a> StepWords<'a> {
                 Some(CitedReason::citing(main.follow_up.clone()?, Some("§5.2")))
             }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
+            Fact::Repeated(_) | Fact::Node(Event::Installed { .. }) => {
+                Some(main.follow_up.clone().map_or_else(|| self.cited_reason(), cited))
+            }
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.context.simulation, event) => {
                 Some(main.follow_up.clone().map_or_else(|| self.cited_reason(), CitedReason::plain))

@@ -4,6 +4,7 @@
 
 mod members;
 mod reads;
+mod retries;
 
 use super::super::ids::Ids;
 use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
@@ -50,6 +51,11 @@ pub fn stall_kinds() -> impl Iterator<Item = &'static str> {
 /// The further kinds that it counts while a read waits.
 pub fn read_kinds() -> impl Iterator<Item = &'static str> {
     reads::SENTENCES.iter().map(|(pattern, _)| *pattern)
+}
+
+/// The further kinds that it counts when a leader skips a command.
+pub fn retry_kinds() -> impl Iterator<Item = &'static str> {
+    retries::SENTENCES.iter().map(|(pattern, _)| *pattern)
 }
 
 /// The further kinds that it counts after one-way faults.
@@ -916,6 +922,7 @@ fn write_in(text: &str) -> Option<&str> {
     let between = |start, end| Some(text.split_once(start)?.1.split_once(end)?.0);
     let write = between(" copies ", " to the others").or_else(|| between(" has copied ", " to "));
     let write = write.or_else(|| between(" has committed ", ": a majority"));
+    let write = write.or_else(|| between(" has committed ", ", but skips"));
     write.filter(|write| *write != "each write")
 }
 
@@ -994,6 +1001,7 @@ pub fn check(
             .chain(LATENCY_SENTENCES)
             .chain(ONE_WAY_SENTENCES)
             .chain(members::SENTENCES)
+            .chain(retries::SENTENCES)
             .chain(reads::SENTENCES)
             .chain(reads::RARE_SENTENCES);
         let known = judges.find(|(known, _)| *known == pattern);

@@ -331,6 +331,21 @@ fn now_and_the_answers_are_true_with_switches_and_reads() {
 }
 
 #[test]
+fn now_is_true_about_retried_commands() {
+    let mut coverage = Coverage::default();
+    for before in ["", "; snapshot all", "; snapshot s2; crash s2; restart s2; elect s2; settle"] {
+        for retry in ["k=1 c4:3", "k=1 c4:2", "del k c4:3", "get k c4:3", "k=1 c4:4", "k=1 c5:3"] {
+            let first = format!("elect s2; settle; submit k=1 c4:3; submit k=2; settle{before}");
+            let mut lines = vec![first, format!("submit {retry}")];
+            lines.extend(["tick"; 4].map(str::to_owned));
+            judge_play("cluster 3".to_owned(), &lines, &[now::check], &mut coverage).unwrap();
+        }
+    }
+    let missing: Vec<_> = now::retry_kinds().filter(|kind| !coverage.has_judged(kind)).collect();
+    assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
 fn now_and_the_answers_are_true_in_edited_runs() {
     let mut coverage = Coverage::default();
     // In 2765, a slow disk holds back a pre-vote that the best candidate needs.

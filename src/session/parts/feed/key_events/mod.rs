@@ -28,6 +28,8 @@ pub(crate) enum Kind {
     /// A leader sends a message that would make a follower delete entries.
     Conflict,
     Rejection,
+    /// A server does not apply a committed entry, because it repeats a command.
+    Skip,
     /// A leader's commit.
     Commit,
     /// A follower appends the entries that a repair has led to, or installs a snapshot.
@@ -50,7 +52,7 @@ impl Kind {
             Self::Deletion => Class::Deletion,
             Self::Win => Class::Win,
             Self::StepDown => Class::StepDown,
-            Self::Conflict | Self::Rejection => Class::Rejection,
+            Self::Conflict | Self::Rejection | Self::Skip => Class::Rejection,
             Self::Commit => Class::Commit,
             Self::CatchUp => Class::Progress,
             Self::SplitVote | Self::Election => Class::Election,

@@ -57,7 +57,8 @@ impl Rule<'_> {
             | Fact::Delivered { .. }
             | Fact::Written { .. }
             | Fact::Durable { .. } => None,
-            Fact::Repeated(_) | Fact::TailCut { .. } | Fact::ServerStarted => Some(Kind::Other),
+            Fact::Repeated(_) => Some(Kind::Skip),
+            Fact::TailCut { .. } | Fact::ServerStarted => Some(Kind::Other),
             Fact::Delayed { .. }
             | Fact::Crashed { .. }
             | Fact::Torn { .. }

@@ -1,0 +1,52 @@
+//! Advice for `retry` and `incr`, which are not commands: the line that does the same in this run.
+
+use crate::raft::command::Serial;
+use crate::sim::cluster::action::Request;
+use crate::sim::play::verbs::request_text;
+use crate::tui::parsers::{first_word, is_one_of};
+use crate::tui::state::App;
+use std::sync::Arc;
+
+/// What to type instead of a line that was refused, at either prompt. `None` if it has neither verb.
+pub(super) fn advise(app: &App, line: &str) -> Option<String> {
+    match first_word(line) {
+        (verb, _) if is_one_of(verb, "retry resend") => Some(advise_on_retry(app)),
+        (verb, key) if is_one_of(verb, "incr inc increment") => advise_on_sum(app, key, 1),
+        (verb, key) if is_one_of(verb, "decr dec decrement") => advise_on_sum(app, key, -1),
+        _ => None,
+    }
+}
+
+fn advise_on_retry(app: &App) -> String {
+    let requests = app.simulation.requests();
+    let last = requests.last_in_doubt().or(requests.iter().rfind(|it| it.is_typed_command()));
+    let Some(request) = last.map(|record| &record.what) else {
+        return "there is no command to retry: type `submit x=5 from c1 1`, and then again"
+            .to_owned();
+    };
+    let retry = format!("type `submit {}`", request_text(request));
+    if request.serial().is_some() {
+        return format!("{retry}: a retry has the same client and number");
+    }
+    let clients = requests.iter().filter_map(|it| it.what.serial()).map(|it| it.client);
+    let serial = Serial { client: clients.max().unwrap_or(0) + 1, number: 1 };
+    let numbered = request_text(&Request::Numbered { serial, what: Arc::new(request.clone()) });
+    format!(
+        "{retry}. It may run twice, unless it has a number from its first try on: `submit {numbered}`"
+    )
+}
+
+/// `None` unless the key is one word, and the most advanced store has a number there, or nothing.
+fn advise_on_sum(app: &App, key: &str, addend: i64) -> Option<String> {
+    let node = app.simulation.view().nodes().max_by_key(|node| node.applied_index())?;
+    let old: i64 = match node.store().get(key.as_bytes()) {
+        _ if key.is_empty() || key.contains([' ', '"', '=']) => return None,
+        Some(entry) => std::str::from_utf8(&entry.value).ok()?.parse().ok()?,
+        None => 0,
+    };
+    let value = old.checked_add(addend)?.to_string().into_bytes().into();
+    let write = request_text(&Request::Set { key: key.as_bytes().into(), value });
+    Some(format!(
+        "the store has only set, get and delete: type `submit {write}`. To see a retry run twice, write another value before it"
+    ))
+}

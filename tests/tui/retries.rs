@@ -1,0 +1,156 @@
+//! A retried command: how to send it, and how the window shows that it is skipped.
+
+use super::milestones::caption;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
+use crate::support::window::lessons::in_one_line;
+use crate::support::window::scenarios::after;
+use granary::ids::NodeId;
+
+const OVERWRITTEN: &str = "elect s4; settle; submit tea=hot c7:3; settle; submit tea=cold; settle";
+
+fn now(window: &mut TestWindow) -> String {
+    in_one_line(&now_lines(&window.frame()).join(" "))
+}
+
+#[track_caller]
+fn assert_has(text: &str, words: &str) {
+    assert!(text.contains(words), "`{words}` is missing from:\n{text}");
+}
+
+/// The refusal of a line at the prompt of a key.
+fn advice(window: &mut TestWindow, key: &str, line: &str) -> String {
+    window.keys(&format!("{key} {line} Enter"));
+    let advice = window.app.ui.prompt.get().expect("the line is refused").error().to_owned();
+    window.keys("Esc");
+    advice
+}
+
+/// Enters the first line that the advice quotes, at the same prompt.
+fn follow_advice(window: &mut TestWindow, key: &str, line: &str) {
+    let advice = advice(window, key, line);
+    window.keys(&format!("{key} {} Enter", advice.split('`').nth(1).expect(&advice)));
+    assert!(window.app.ui.prompt.get().is_none(), "{advice}");
+    window.line("settle");
+}
+
+fn value(window: &TestWindow, key: &str) -> String {
+    let store = window.view().node(window.leader()).unwrap().store();
+    String::from_utf8_lossy(&store.get(key.as_bytes()).unwrap().value).into_owned()
+}
+
+#[test]
+fn a_skipped_write_is_explained_in_every_pane() {
+    for (retry, reason) in [
+        ("tea=hot c7:3", "c7's command 3 was already applied at #2"),
+        ("tea=old c7:2", "c7's later command 3 was already applied at #2"),
+    ] {
+        let mut window = after(5, OVERWRITTEN).sized(80, 24);
+        window.line(&format!("submit {retry}")).keys("n").misses("skipped").keys("n");
+        let (write, serial) = retry.split_once(' ').unwrap();
+        assert_has(
+            &now(&mut window),
+            &format!("s4 has committed {write}, but skips it. {reason}."),
+        );
+        assert_has(&window.row("s4  ★"), &format!("{retry} skipped"));
+        assert!(!window.row("s2  ●").contains("skipped"));
+        let because = format!("because #4 is {serial}, and {reason}");
+        assert_has(&caption(window.keys("V")), &format!("s4 does not apply #4 / {because}"));
+        assert_has(&caption(window.keys("n")), "s1, s2, s3 and s5 do not apply #4");
+        assert_has(&window.keys("V").row("s2  ●"), "skipped");
+    }
+}
+
+#[test]
+fn why_gives_the_reason_for_a_skip() {
+    let mut window = after(3, &OVERWRITTEN.replace("s4", "s2")).sized(160, 40);
+    window.line("submit tea=hot c7:3").keys("n n").sees("because #4 is c7:3, and c7's command 3");
+    window.keys("n").sees("s1 and s3 do not apply #4").sees("because #4 is c7:3");
+}
+
+#[test]
+fn only_the_skipped_entry_is_marked_even_after_the_next_command_of_its_client() {
+    let line = format!("{OVERWRITTEN}; submit tea=hot c7:3; settle; submit cup=1 c7:4; settle");
+    let mut window = after(5, &line).sized(160, 40);
+    assert_has(&window.row("s1  ●"), "c7:3 ▏1✓ tea=cold ▏1✓ tea=hot c7:3 skipped ▏1✓ cup=1 c7:4");
+    window.line("submit get cup c7:4; settle");
+    assert_eq!(window.row("s1  ●").matches("skipped").count(), 1);
+}
+
+#[test]
+fn the_details_of_a_skipped_entry_do_not_call_it_applied() {
+    let mut window =
+        after(5, &format!("{OVERWRITTEN}; submit tea=hot c7:3; settle")).sized(120, 40);
+    window.keys("Right Enter").sees("entry #4");
+    window.sees("applied at     nobody").sees("skipped at     s1 s2 s3 s4 s5");
+}
+
+#[test]
+fn a_write_that_runs_twice_is_not_marked() {
+    let line = format!("break retry-applies-once; {OVERWRITTEN}; submit tea=hot c7:3; settle");
+    let mut window = after(5, &line).sized(160, 40);
+    assert_eq!(value(&window, "tea"), "hot");
+    window.keys("Enter").sees("tea=hot c7:3").misses("skipped");
+}
+
+#[test]
+fn a_server_that_has_installed_a_snapshot_skips_a_retry_from_before_it() {
+    let mut window = after(5, &format!("crash s2; {OVERWRITTEN}; snapshot s4")).sized(120, 50);
+    window.line("restart s2; tick 20; transfer s4 s2; tick 9; submit tea=hot c7:3").keys("n n");
+    assert_eq!((window.leader(), value(&window, "tea").as_str()), (NodeId(2), "cold"));
+    assert_has(&now(&mut window), "but skips it. c7's command 3 was already applied at #2.");
+    assert_has(&window.row("s2  ★"), "snapshot");
+    assert_has(&window.row("s2  ★"), "tea=hot c7:3 skipped");
+    window.line("submit cup=1 c7:4; submit cup=2 c9:1; settle").keys("2 Enter");
+    window.sees("    session      c7: last command 3, at #2").misses("session      c9");
+    window.sees("session        c7: last command 4, at #6");
+    window.sees("session        c9: last command 1, at #7");
+}
+
+#[test]
+fn a_command_with_an_unknown_outcome_stays_on_screen_and_its_retry_is_offered() {
+    let mut window =
+        after(5, "elect s3; settle; submit pen=red c2:6; tick; crash s3").sized(80, 24);
+    window.line("tick 60").sees("no answer: s3").sees("[c] retry pen=red c2:6");
+    window.keys("n").sees("c retries pen=red c2:6");
+    window.line("submit pen=blue; settle").click_on("retry pen").keys("Enter").line("settle");
+    window.sees("already done, by #2").sees("[c] write").misses("retry");
+    assert_eq!(value(&window, "pen"), "blue");
+}
+
+#[test]
+fn no_retry_is_offered_for_an_answered_command_or_for_a_load() {
+    after(3, "elect s3; settle; submit pen=red; settle; crash s3; tick 60").misses("retry");
+    after(3, "elect s3; settle; load 1; tick 4; load off; crash s3; tick 60").misses("retry");
+}
+
+#[test]
+fn retry_is_answered_with_the_line_that_sends_the_command_again() {
+    for key in [":", "c"] {
+        let mut window = after(5, "elect s2; settle");
+        assert_has(&advice(&mut window, key, "retry"), "there is no command to retry");
+        window
+            .line("submit ink=\"dark red\"; tick; crash s2; tick 60; submit ink=blue c3:8; settle");
+        assert_has(
+            &advice(&mut window, key, "resend"),
+            "first try on: `submit set ink \"dark red\" from c4 1`",
+        );
+        follow_advice(&mut window, key, "retry");
+        assert_eq!(value(&window, "ink"), "dark red");
+        follow_advice(window.line("submit nib=fine c3:9; settle"), key, "retry");
+        window.sees("already done");
+    }
+}
+
+#[test]
+fn incr_is_answered_with_the_write_of_the_next_number() {
+    for key in [":", "c"] {
+        let mut window = after(3, "elect s2; settle; submit seats=41; settle");
+        for (line, name, sum) in
+            [("incr seats", "seats", "42"), ("INCR fans", "fans", "1"), ("decr debt", "debt", "-1")]
+        {
+            follow_advice(&mut window, key, line);
+            assert_eq!(value(&window, name), sum);
+        }
+    }
+}
