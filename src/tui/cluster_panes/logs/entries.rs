@@ -44,15 +44,21 @@ pub(super) fn draw_indexes(
     let mut labelled: Vec<_> =
         grid.columns.iter().filter_map(|column| Some((rank(column)?, column))).collect();
     labelled.sort_by_key(|(rank, _)| *rank);
-    let mut occupied = Vec::new();
+    let mut occupied = Vec::<(u16, u16)>::new();
     for (_, column) in labelled {
         // Where the `#` alone would make two labels touch, it is left out.
         let is_tight = digits(column.index.0) + 1 == column.width;
-        let label = if is_tight { column.index.to_string() } else { column.label() };
-        let width = columns(&label);
-        // A label begins above the term, not above the edge of the cell.
-        let x = (column.x + u16::from(width < column.width)).min(area.width.saturating_sub(width));
-        if occupied.iter().all(|(start, end)| x > *end || x + width < *start) {
+        let bare = (column.form != Form::Folded).then(|| column.index.to_string());
+        let labels = [(!is_tight || bare.is_none()).then(|| column.label()), bare];
+        let placed = labels.into_iter().flatten().find_map(|label| {
+            let width = columns(&label);
+            // A label begins above the term, not above the edge of the cell.
+            let x =
+                (column.x + u16::from(width < column.width)).min(area.width.saturating_sub(width));
+            let is_free = occupied.iter().all(|(start, end)| x > *end || x + width < *start);
+            is_free.then_some((label, x, width))
+        });
+        if let Some((label, x, width)) = placed {
             occupied.push((x, x + width));
             let style = if marks_commits { index_style(view, column.index) } else { theme.label() };
             Pen::on(buffer, area, 0, theme).go_to(x).text(&label, style);
