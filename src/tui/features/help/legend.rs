@@ -10,7 +10,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 pub const SIGNS: &[(&str, &str, &[&str])] = &[
     ("★ ☆", "a leader; one that is stale, in a minority, or hears no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
-    ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
+    ("○ out", "a server without a vote; `out` if it believes that it has one", &["○"]),
     ("timer", "the bar on a card: the ticks until that server starts an election", &["timer", "━─", "╸"]),
     ("4✓ x=5", "an entry from term 4; it is marked and filled once known to be committed", &["▏9", "▏ 9"]),
     ("match", "the last index that a follower confirmed to the leader; 0: none yet", &["next match"]),
