@@ -391,7 +391,9 @@ fn remove_from_count(counts: &mut BTreeMap<(NodeId, NodeId), usize>, envelope: &
     let link = (envelope.from, envelope.to);
     match counts.get_mut(&link) {
         Some(count @ 2..) => *count -= 1,
-        _ => _ = counts.remove(&link),
+        _ => {
+            counts.remove(&link);
+        }
     }
 }
 

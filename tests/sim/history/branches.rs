@@ -8,8 +8,17 @@ use granary::rng::{Purpose, SeededRng};
 use granary::session::Simulation;
 use granary::session::feed::branches::{Branches, Dated};
 
-const LINES: [&str; 7] =
-    ["tick 2", "tick 3", "tick 5", "elect s1", "elect s2", "crash s3", "step 4"];
+const LINES: [&str; 9] = [
+    "tick",
+    "until leader max 3",
+    "tick 2",
+    "tick 3",
+    "tick 5",
+    "elect s1",
+    "elect s2",
+    "crash s3",
+    "step 4",
+];
 
 fn branch_ids(tree: &Tree) -> impl Iterator<Item = BranchId> + use<> {
     (0..tree.branch_count()).map(BranchId)
@@ -60,7 +69,10 @@ fn grown_tree(seed: u64) -> Simulation {
         let expected = expected_branch(history.tree(), history.here(), instruction);
         simulation.queue_line(line).unwrap();
         simulation.run_until_idle();
-        assert_eq!(simulation.history().here().branch, expected, "seed {seed}, round {round}");
+        // The search knows only instructions that are recorded as they were typed, unlike merged ticks and a failed `until`.
+        if line != "tick" && !line.starts_with("until") {
+            assert_eq!(simulation.history().here().branch, expected, "seed {seed}, round {round}");
+        }
         visited.push((simulation.history().here(), listed_events(&simulation)));
     }
     simulation
@@ -108,4 +120,22 @@ fn more_branches_than_the_feed_has_room_for_keep_one_item_each() {
         branches.push(BranchId(number), Item(EventId(1)));
     }
     assert_eq!(branches.len(), 100);
+}
+
+#[test]
+fn a_full_feed_halves_its_longest_list_and_keeps_the_newest_items() {
+    let mut branches = Branches::new(8);
+    for number in 0..200 {
+        branches.begin(BranchId(number), EventId::default());
+        // Without `switch_path`, the path has the lists before the last one that was halved.
+        let earlier_count = branches.len();
+        assert!(earlier_count <= 64.max(number), "{earlier_count} items before branch {number}");
+        let events: Vec<_> = (1..=1 + number as u64 % 8).map(EventId).collect();
+        for event in &events {
+            branches.push(BranchId(number), Item(*event));
+        }
+        let kept = (earlier_count..branches.len()).filter_map(|index| branches.get(index));
+        assert!(kept.map(|item| item.0).eq(events), "branch {number}");
+        assert!((0..branches.len()).all(|index| branches.get(index).is_some()), "branch {number}");
+    }
 }

@@ -93,7 +93,8 @@ impl<T: Dated> Branches<T> {
     }
 
     /// Starts the list of a branch that forks after `fork_event`. If the total number of items is over the limit, first
-    /// drops the older half of the longest list, as often as needed. Each list keeps its newest item.
+    /// drops the older half of the longest list, as often as needed. Each list keeps its newest item. That may cut the path
+    /// short, so call [`Self::switch_path`] next.
     pub fn begin(&mut self, branch: BranchId, fork_event: EventId) {
         self.set_growing(None);
         while self.total_items > self.items_max * TOTAL_LIMIT_FACTOR
@@ -111,7 +112,9 @@ impl<T: Dated> Branches<T> {
         }
         self.set_growing(Some(branch));
         let segment = Segment { fork_event, items: VecDeque::new(), dropped: 0 };
-        self.total_items -= self.segments.insert(branch, segment).map_or(0, |old| old.items.len());
+        if let Some(old) = self.segments.insert(branch, segment) {
+            self.total_items -= old.items.len();
+        }
     }
 
     /// Switches to the path that ends on this branch with this event.
