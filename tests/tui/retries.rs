@@ -111,9 +111,8 @@ fn a_server_that_has_installed_a_snapshot_skips_a_retry_from_before_it() {
 fn a_command_with_an_unknown_outcome_stays_on_screen_and_its_retry_is_offered() {
     let mut window =
         after(5, "elect s3; settle; submit pen=red c2:6; tick; crash s3").sized(80, 24);
-    window.line("tick 60").sees("no answer: s3").sees("[c] retry pen=red c2:6");
-    window.keys("n").sees("c retries pen=red c2:6");
-    window.line("submit pen=blue; settle").click_on("retry pen").keys("Enter").line("settle");
+    window.line("tick 60").sees("no answer: s3").sees("[:] retry");
+    window.line("submit pen=blue; settle").click_on("] retry").keys("Enter").line("settle");
     window.sees("already done, by #2").sees("[c] write").misses("retry");
     assert_eq!(value(&window, "pen"), "blue");
 }
@@ -133,11 +132,16 @@ fn retry_is_answered_with_the_line_that_sends_the_command_again() {
             .line("submit ink=\"dark red\"; tick; crash s2; tick 60; submit ink=blue c3:8; settle");
         assert_has(
             &advice(&mut window, key, "resend"),
-            "first try on: `submit set ink \"dark red\" from c4 1`",
+            "first try too: `submit set ink \"dark red\" from c4 1`",
         );
         follow_advice(&mut window, key, "retry");
         assert_eq!(value(&window, "ink"), "dark red");
-        follow_advice(window.line("submit nib=fine c3:9; settle"), key, "retry");
+        window.line("submit nib=fine c3:9; settle");
+        if key == ":" {
+            window.line("retry").line("settle");
+        } else {
+            follow_advice(&mut window, key, "retry");
+        }
         window.sees("already done");
     }
 }
@@ -153,4 +157,13 @@ fn incr_is_answered_with_the_write_of_the_next_number() {
             assert_eq!(value(&window, name), sum);
         }
     }
+}
+
+#[test]
+fn the_advice_names_a_new_client_although_the_old_ones_requests_are_forgotten() {
+    let mut window = after(
+        3,
+        "elect s2; settle; submit a=1 c5:1; load 1; tick 200; load off; submit b=2; tick 9",
+    );
+    assert_has(&advice(&mut window, ":", "retry"), "from c6 1");
 }

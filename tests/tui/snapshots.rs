@@ -20,7 +20,7 @@ fn the_picture_of_an_installation_says_why_and_what_is_still_in_flight() {
     window.sees("s5 has the same log as s4.");
     window.sees("s1 and s3 have the same history as s4, but with #1-4 still in the log.");
     window.sees("s4's nextIndex for s2: 3 (reply in flight)");
-    window.keys("n").sees("Only s2's reply is left").misses("Nothing more");
+    window.keys("n").sees("s2's reply is still in flight").misses("Nothing more");
     window.press_until("e", |it| it.shown().contains("nextIndex for s2: 5"));
     window.misses("reply in flight").keys("n").sees("Nothing more");
 }

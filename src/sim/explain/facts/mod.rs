@@ -425,7 +425,8 @@ impl<'a> Facts<'a> {
     pub(crate) fn is_progress_in_flight(&self, leader: NodeView<'_>, follower: NodeId) -> bool {
         let Some(progress) = leader.progress(follower) else { return false };
         let reply = (follower, leader.id(), leader.hard_state().term);
-        let envelopes = self.view.messages_in_flight().map(|flight| &flight.envelope);
+        let flights = self.view.messages_in_flight().filter(|flight| flight.is_deliverable());
+        let envelopes = flights.map(|flight| &flight.envelope);
         envelopes.filter(|it| (it.from, it.to, it.term) == reply).any(|it| match it.message {
             Message::InstallSnapshotReply { match_index } => match_index >= progress.next_index,
             ref message => acknowledges(message, progress.next_index),

@@ -16,7 +16,6 @@ use crate::sim::explain::facts::topics::Topic;
 use crate::sim::explain::why::ahead::Suggestion;
 use crate::sim::play::Instruction;
 use crate::sim::play::print::statement_text;
-use crate::sim::play::verbs::request_text;
 use crate::tui::cluster_panes::logs::{self, TableKind};
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
@@ -26,8 +25,6 @@ use crate::tui::view_model::{View, words};
 use ratatui::text::{Line, Span};
 
 pub(crate) const ZOOM_LABEL: &str = "full logs";
-const RETRY: &str = "retry";
-const RETRY_WIDTH_MAX: u16 = 22;
 
 /// A suggested key, and what it does.
 pub(crate) struct Offer {
@@ -116,14 +113,11 @@ impl Offer {
         Line::from(vec![Span::raw(" "), keycap, label])
     }
 
-    /// The keys that a click on the offer presses. A statement or a retry is typed, and the user confirms it.
+    /// The keys that a click on the offer presses. A statement is typed, and the user confirms it.
     pub(super) fn keys_for_click(&self, view: &View<'_>) -> Vec<Key> {
         let mut keys = self.keys(view);
         if self.binding == BindingId::CommandPrompt {
             keys.extend(self.label.chars().map(Key::char));
-        } else if let Some(record) = view.retry_on_offer().filter(|_| self.label.starts_with(RETRY))
-        {
-            keys.extend(request_text(&record.what).chars().map(Key::char));
         }
         keys
     }
@@ -213,8 +207,13 @@ pub(super) fn unrepaired_server(view: &View<'_>) -> Option<NodeId> {
 
 /// The offers that act on the cluster.
 fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
-    if let Some((holder, leader)) = view.facts.outlived_lease() {
-        return Vec::from_iter(next_step_to_stale_read(view, holder, leader));
+    if let Some((holder, leader)) = view.facts.outlived_lease()
+        && view.facts.reach.has_majority(leader.id())
+    {
+        return next_step_to_stale_read(view, holder, leader)
+            .into_iter()
+            .chain(heal(view))
+            .collect();
     }
     match situation {
         Situation::Disturbed { disturbance, .. } => match disturbance {
@@ -319,15 +318,10 @@ fn heal(view: &View<'_>) -> Option<Offer> {
     if has_cut { Some(Offer::new(BindingId::Heal, "heal the network")) } else { None }
 }
 
-/// The command whose outcome is unknown, in brief.
-pub(crate) fn command_to_retry(view: &View<'_>) -> Option<String> {
-    Some(words::request_in_brief(view, &view.retry_on_offer()?.what, RETRY_WIDTH_MAX))
-}
-
 /// The offers for an idle cluster. A server that is down comes back before the next fault.
 fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
-    let write = match command_to_retry(view) {
-        Some(command) => Offer::on(leader, BindingId::Write, &format!("{RETRY} {command}")),
+    let write = match view.retry_on_offer().and_then(|record| record.what.serial()) {
+        Some(_) => Offer::statement("retry"),
         None => Offer::new(BindingId::Write, "write"),
     };
     if let Some(restart) = restart(view) {

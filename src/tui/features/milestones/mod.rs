@@ -59,7 +59,7 @@ fn last_reply(view: &View<'_>) -> Option<String> {
     let [leader, follower] = view.repair_pair()?;
     let (follower, key) = (follower.id(), view.keymap.key_name(BindingId::Step));
     (view.facts.is_progress_in_flight(leader, follower))
-        .then(|| format!("Only {follower}'s reply is left: {key} steps towards it."))
+        .then(|| format!("{follower}'s reply is still in flight: {key} steps towards it."))
 }
 
 /// What the user can do once waiting brings nothing: end the faults if there are any, and otherwise cause one.
@@ -67,10 +67,9 @@ fn advice(view: &View<'_>) -> Vec<String> {
     let mut advice: Vec<_> = offers::remedies(view).iter().map(|it| it.as_clause(view)).collect();
     let has_faults = !advice.is_empty();
     let has_leader = view.facts.leader.is_some_and(|it| view.facts.reach.has_majority(it.id()));
-    let write =
-        offers::command_to_retry(view).map_or("writes".to_owned(), |it| format!("retries {it}"));
+
     let others = [
-        (has_leader, BindingId::Write, write.as_str()),
+        (has_leader, BindingId::Write, "writes"),
         (!has_faults && !has_leader, BindingId::Elect, "starts an election"),
         (!has_faults, BindingId::Crash, "crashes a server"),
         (!has_faults && view.cluster.node_count() > 1, BindingId::Split, "splits the network"),

@@ -85,6 +85,9 @@ pub(super) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, Stri
 
 /// Reads one statement that is not written as in a play.
 fn read_shorthand(app: &App, text: &str) -> Result<Command, String> {
+    if let Some(retry) = retries::read(app, text) {
+        return Ok(retry);
+    }
     let (word, rest) = first_word(text);
     let lower_case = word.to_ascii_lowercase();
     let key_verb = app.view().keymap.verb_of_key(word).filter(|_| !rest.starts_with('='));
