@@ -45,7 +45,6 @@ pub(super) struct SimMember {
     pub(super) clock: LocalClock,
     /// The total number of local ticks, across restarts. It does not affect the simulation.
     pub(super) local_ticks: u64,
-
     pub(super) clock_faults: ClockFaults,
     /// Whether the disk syncs at all.
     pub(super) syncs: bool,
@@ -207,7 +206,6 @@ impl SimMember {
             forced_timeout: None,
             clock: LocalClock::new(),
             local_ticks: 0,
-
             clock_faults: ClockFaults::default(),
             syncs: true,
             armed_crash: None,

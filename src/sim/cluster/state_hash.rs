@@ -246,7 +246,6 @@ impl SimMember {
             forced_timeout,
             clock,
             local_ticks: _,
-
             clock_faults: _,
             syncs,
             armed_crash,

@@ -132,7 +132,7 @@ pub enum StepError {
     NotLost,
     #[error(transparent)]
     OutOfBounds(#[from] OutOfBounds),
-    #[error("{0}; `clock leader 0.2` makes heartbeats late")]
+    #[error("{0}. To see late heartbeats, use `clock leader 0.2`")]
     SlowHeartbeat(#[from] SlowHeartbeat),
 }
 

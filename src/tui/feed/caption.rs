@@ -58,9 +58,12 @@ pub(crate) fn caption(context: RowContext<'_>, milestone: &Milestone<'_>) -> Vec
             let remark = remark_on_other_message(simulation, &passage.events[0].event, milestone);
             caption.extend(remark.map(CaptionLine::Comment));
             // An answer that raises an alarm is in two passages.
-            let events = passage.events.iter().filter(|it| remarked.insert(it.event.id));
-            let stale = events.filter_map(|it| remark_on_stale_answer(context, &it.event));
-            caption.extend(stale.map(CaptionLine::Comment));
+            for KeyEvent { event, .. } in &passage.events {
+                if remarked.insert(event.id) {
+                    caption
+                        .extend(remark_on_stale_answer(context, event).map(CaptionLine::Comment));
+                }
+            }
         }
     }
     caption

@@ -124,7 +124,6 @@ pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
         events: watched.spec.last_event,
         trail: watched.trail,
-
         kinds: watched.kinds,
     }
 }

@@ -25,7 +25,7 @@ fn newcomers_of_a_discarded_change_are_marked_and_explained() {
             assert!(now_text(&mut window).starts_with(subject), "{}", window.shown());
             window.press_until("s", |it| it.view().leader().is_some());
             let expected = format!(
-                "{subject} only in a discarded entry. With no heartbeats, {verb} asking for votes."
+                "{subject} only in an abandoned entry. With no heartbeats, {verb} asking for votes."
             );
             assert!(now_text(&mut window).starts_with(&expected), "{}", window.shown());
             assert!(window.row("s5").contains("○ out"), "{}", window.shown());

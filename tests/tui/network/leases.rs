@@ -102,6 +102,7 @@ fn the_prompt_names_the_setting_that_a_read_at_a_follower_needs() {
     let mut window = after(3, "elect s1; settle").sized(120, 30);
     window.keys(": read space s2 space x").sees("`set followerreads on`").keys("Esc");
     window.line("set followerreads on").keys(": read space s2 space x").misses("It needs");
+    window.keys("Esc c s2 space get space x").sees("Only `:read` works at a follower");
 }
 
 #[test]
@@ -117,6 +118,14 @@ fn now_leads_from_an_outlived_lease_to_a_stale_read() {
         .sees("That answer is stale");
     let shown = window.sized(250, 40).keys("Enter V").shown();
     assert_eq!(shown.matches("That answer is stale").count(), 1, "{shown}");
+}
+
+#[test]
+fn now_offers_no_write_to_a_new_leader_that_has_lost_its_majority() {
+    let line = format!(
+        "{LEASE}; clock s1 0.1; isolate s1; timeout s3 10; until leader s3; tick 3; crash s2"
+    );
+    after(3, &line).sized(120, 30).sees("heal the network").misses("write to s3");
 }
 
 #[test]
@@ -136,8 +145,8 @@ fn now_says_that_a_round_trip_outlasts_a_lease() {
         ("set election 20..30; set delay 4; tick 12; set delay 8", 16),
     ] {
         let mut window = after(3, &format!("{LEASE}; {line}; tick 60")).sized(250, 40);
-        window.sees(&format!("and a round trip at least {ticks}."));
-        window.sized(80, 24).sees("s1 has no lease: one lasts");
+        window.sees(&format!("but a round trip takes at least {ticks}."));
+        window.sized(80, 24).sees("s1 has no lease: a lease lasts");
     }
     after(3, &format!("{LEASE}; latency s1 1; tick 30")).misses("s1 has no lease");
 }

@@ -324,7 +324,7 @@ fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs()
     window.sees("clock running").sees("s3 crashed before entry 3 was on its");
 }
 
-/// An alarm would end the presenter view, and the second lecture violates invariants on purpose.
+/// An alarm would cover the page, and the second lecture violates invariants on purpose.
 #[test]
 fn a_clicker_shows_every_page_of_a_lecture_whole_and_the_same_on_the_way_back() {
     // On the way back, the headline says that the page is in the past. A page that names no server keeps the selection.
@@ -340,6 +340,7 @@ fn a_clicker_shows_every_page_of_a_lecture_whole_and_the_same_on_the_way_back() 
             for number in 1..=page_count {
                 window.keys("PgDn").app.ui.status.clear();
                 window.sees(&format!("{number} of {page_count}")).misses("─ Servers").misses("…");
+                assert!(!window.app.ui.alarm.is_open(), "page {number} of {name}");
                 pages.push(below_headline(&mut window));
             }
             for page in pages.iter().rev().skip(1) {

@@ -43,7 +43,7 @@ fn assert_layout_stays_and_texts_fit(lecture: &str) {
         };
         let has_stores = window.app.simulation.pages().shows_stores();
         // The picture of the members has its text below it.
-        let read = if shown.contains("Copies of ") {
+        let read = if shown.contains("Copies of ") || shown.contains("Votes for two leaders") {
             shown.split_whitespace().collect::<Vec<_>>().join(" ")
         } else {
             side_text(&shown, has_stores)

@@ -28,6 +28,12 @@ const LED: &str = "cluster 3; set election off; elect s1; settle; ";
 
 const TABLE: &[Case] = &[
     case(
+        "cluster 3; elect s3; settle; members s1 s2 s3 s4 s5; partition s3 s4 s5 | s1 s2; tick 40",
+        "why wait s5",
+        &["s5 is not a member in"],
+        &["no longer"],
+    ),
+    case(
         "cluster 3; elect s1; settle; remove s3; tick 25",
         "why wait s3",
         &["waiting for?\ns3 is no longer a member in"],

@@ -262,7 +262,7 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
             format!("{} not apply {entry}", wording.does)
         },
         format!(
-            "it is command {number} of c{client}, and #{done_by} already carried out that command or a later one"
+            "the entry is command {number} of c{client}, and #{done_by} already carried out that command or a later one"
         ),
     )
 }

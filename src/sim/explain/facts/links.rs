@@ -4,7 +4,6 @@
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::{Link, MessageFilter};
-
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// What stops every new message in one direction of a link. Each is named after the statement that causes it.
@@ -34,9 +33,10 @@ impl LinkFault {
         to: NodeId,
     ) -> bool {
         let network = view.network();
-        let is_in_use = |kind: &MessageKind| {
-            !matches!(kind, MessageKind::ReadIndex | MessageKind::ReadIndexReply)
-                || view.setup().node.follower_reads
+        let settings = &view.setup().node;
+        let is_in_use = |kind: &MessageKind| match kind {
+            MessageKind::ReadIndex | MessageKind::ReadIndexReply => settings.follower_reads,
+            _ => true,
         };
         let mut kinds = MessageKind::ALL.iter().map(|(kind, _)| *kind).filter(is_in_use);
         match self {

@@ -104,15 +104,18 @@ impl<'a> Facts<'a> {
         Some((holder, self.leader.filter(|it| it.id() != holder.id())?))
     }
 
-    /// The leader, the length of a lease, and the shortest round trip to a majority, if that is too long for it to get one.
-    pub(crate) fn too_slow_for_lease(&self) -> Option<(NodeId, u64, u64)> {
+    pub(crate) fn too_slow_for_lease(&self) -> Option<TooSlowForLease> {
         let leader = self
             .leader
             .filter(|it| it.clock_rate() == NORMAL_CLOCK_RATE && self.view.rules().all_hold())?;
         let raft = leader.raft().filter(|it| it.check_lease() == Err(NoLease::RunOut))?;
         let (length, round_trip) =
             (raft.settings().lease_ticks(), self.fastest_round_trip(leader.id())?.ticks.0);
-        (round_trip >= length).then_some((leader.id(), length, round_trip))
+        (round_trip >= length).then_some(TooSlowForLease {
+            leader: leader.id(),
+            length,
+            round_trip,
+        })
     }
 
     /// The running leader that would answer a read by its lease now. Of several, the one with the lowest term, whose answer
@@ -144,6 +147,13 @@ pub(crate) fn reads_held_by<'a>(
             Some((read, hold?))
         })
     })
+}
+
+/// A leader cannot get a lease, because the shortest round trip to a majority takes at least as many ticks as one lasts.
+pub(crate) struct TooSlowForLease {
+    pub(crate) leader: NodeId,
+    pub(crate) length: u64,
+    pub(crate) round_trip: u64,
 }
 
 /// The last round that a majority has answered is too old for a leader's lease.

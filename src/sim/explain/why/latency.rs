@@ -36,7 +36,9 @@ pub(super) fn add_slow_election(cx: &AnswerContext<'_>, node: NodeView<'_>, answ
             "{id} cannot win a new election: {clause}, and its election timeout is at most {timeout}"
         ));
     } else if cx.facts.may_time_out_first(node) {
-        answer.add_reason(format!("{clause}, so its timer may run out before the votes arrive"));
+        answer.add_reason(format!(
+            "{clause}, so in a new election its timer may run out before the votes arrive"
+        ));
     }
 }
 

@@ -149,8 +149,9 @@ impl AnswerContext<'_> {
     fn left_out_reason(&self, node: NodeView<'_>) -> Option<Reason> {
         let id = node.id();
         let better_informed = self.facts.left_out_by(node)?;
+        let not = if self.facts.is_not_added(id) { "not" } else { "no longer" };
         Some(Reason::plain(format!(
-            "{id} is no longer a member in {better_informed}'s log, but does not know that"
+            "{id} is {not} a member in {better_informed}'s log, but does not know that"
         )))
     }
 

@@ -195,7 +195,7 @@ pub(crate) fn describe_discarded(facts: &Facts<'_>) -> Vec<String> {
             && facts.runs_out_in(node).is_some()
             && node.raft().is_some_and(|raft| !raft.settings().prevote)
     };
-    let mut sentences = vec![format!("{} {are} only in a discarded entry.", joined(servers))];
+    let mut sentences = vec![format!("{} {are} only in an abandoned entry.", joined(servers))];
     // A sentence about several leaders would come in between, and "they" would seem to mean those.
     let leaders = facts.servers_where(|node| node.role() == Some(Role::Leader));
     if leaders.len() <= 1 && servers.iter().filter_map(|id| facts.view.node(id)).all(keeps_asking) {

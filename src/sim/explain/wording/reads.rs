@@ -4,7 +4,7 @@ use crate::raft::node::event::words::{count, ticks};
 use crate::raft::node::{NoLease, RuleName, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::Facts;
-use crate::sim::explain::facts::reads::{IndexStage, LeaderWait, ReadWait};
+use crate::sim::explain::facts::reads::{IndexStage, LeaderWait, ReadWait, TooSlowForLease};
 use crate::sim::explain::facts::situation::{LeaderNews, Situation};
 
 /// Adds the sentences about reads to those about the situation. They replace those that matter less.
@@ -41,9 +41,9 @@ pub(crate) fn describe_lease_problem(facts: &Facts<'_>) -> Option<String> {
     if let Some((holder, leader)) = facts.outlived_lease() {
         return Some(format!("{} still has a lease, although {} leads.", holder.id(), leader.id()));
     }
-    let (leader, length, round_trip) = facts.too_slow_for_lease()?;
+    let TooSlowForLease { leader, length, round_trip } = facts.too_slow_for_lease()?;
     Some(format!(
-        "{leader} has no lease: one lasts {}, and a round trip at least {round_trip}.",
+        "{leader} has no lease: a lease lasts {}, but a round trip takes at least {round_trip}.",
         ticks(length)
     ))
 }

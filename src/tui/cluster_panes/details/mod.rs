@@ -80,7 +80,11 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
     sheet.fact_with("committed at", nodes(servers_knowing_commit), "as far as each server knows");
     sheet.fact("applied at", nodes(processed.difference(skipped)));
     if !skipped.is_empty() {
-        sheet.fact_with("skipped at", nodes(skipped), "not new for its client");
+        sheet.fact_with(
+            "skipped at",
+            nodes(skipped),
+            "this command or a later one was already applied",
+        );
     }
     sheet.text("").text(words::entry_sentence(view, entry, &view.facts.fate(node, entry).long));
     add_client_request(view, LogPosition { index, term }, &mut sheet);

@@ -30,7 +30,7 @@ pub fn sheet(view: &View<'_>) -> Sheet {
     sheet_within(view, None)
 }
 
-/// Builds the sheet. If `area` is given, the sheet cannot scroll, so a leader's sheet drops its headings when the list
+/// Builds the sheet. If `area` is given, the sheet cannot scroll, so a leader's sheet drops its headings and minor rows when the list
 /// of peers would not fit otherwise.
 pub(crate) fn sheet_within(view: &View<'_>, area: Option<Rect>) -> Sheet {
     let node = view.selected();
@@ -44,8 +44,10 @@ pub(crate) fn sheet_within(view: &View<'_>, area: Option<Rect>) -> Sheet {
         if area.is_some_and(|area| lines(&sheet, view.theme, area).len() > usize::from(area.height))
         {
             sheet.rows.retain(|row| match row {
-                // The pane's heading already says that the server leads.
-                SheetRow::Fact { name, .. } => name != "leader",
+                // The pane's heading already says that the server leads, and its details have the rest.
+                SheetRow::Fact { name, .. } => {
+                    !matches!(name.trim_start(), "leader" | "holds" | "session")
+                }
                 _ => !matches!(row, SheetRow::Group(_)),
             });
         }

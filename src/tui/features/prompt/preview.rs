@@ -206,19 +206,21 @@ fn describe_target(app: &App, target: RequestTarget) -> String {
     format!("sends to {server}, {role}")
 }
 
-/// Names the setting without which a follower refuses this read. Empty for any other request.
+/// Names the setting or the verb without which a follower refuses this read. Empty for any other request.
 fn follower_read_tip(app: &App, target: RequestTarget, request: &Request) -> &'static str {
     let view = app.simulation.view();
-    let (RequestTarget::Node(server), Request::Read { .. }) = (target, request) else {
+    let (RequestTarget::Node(server), Request::Read { .. } | Request::Get { .. }) =
+        (target, request)
+    else {
         return "";
     };
     let role =
         view.node(server).and_then(NodeView::role).filter(|_| app.view().playing_as.is_none());
     let follows = matches!(role, Some(Role::Follower | Role::Learner));
-    if follows && !view.setup().node.follower_reads {
-        ". It needs `set followerreads on`"
-    } else {
-        ""
+    match (request, view.setup().node.follower_reads) {
+        (Request::Read { .. }, false) if follows => ". It needs `set followerreads on`",
+        (Request::Get { .. }, true) if follows => ". Only `:read` works at a follower",
+        _ => "",
     }
 }
 

@@ -119,7 +119,9 @@ fn reword(app: &App, verb: &str, rest: &str) -> Option<String> {
             format!("{verb} {server} {key}")
         }
         ("get", [key, "from" | "at" | "on", server]) => format!("read {server} {key}"),
-        ("transfer", [server] | ["to", server]) => format!("transfer leader {server}"),
+        ("transfer", [server] | ["to", server]) if !is_one_of(server, "leader") => {
+            format!("transfer leader {server}")
+        }
         ("clock", [server, "slow" | "slower"]) => format!("clock {server} 0.5"),
         ("clock", [server, "fast" | "faster"]) => format!("clock {server} 2"),
         ("clock", [server, "stop" | "stopped" | "off"]) => format!("clock {server} 0"),

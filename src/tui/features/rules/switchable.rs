@@ -21,7 +21,6 @@ pub(super) struct Feature {
     source: &'static str,
     /// The play that shows what it is for.
     pub(super) play: &'static str,
-
     /// The rules that apply only while it is in force.
     rules: &'static [RuleName],
 }

@@ -187,7 +187,8 @@ impl Rule<'_> {
         (!is_shown).then_some(confirmation)
     }
 
-    /// Returns a lease that has ended for the first time in its term. On slow links, it may end after every round.
+    /// Returns a lease that has ended, unless a recent key event reports that for the same term. On slow links, a lease may
+    /// end after every round.
     pub(super) fn new_lease_end(&self) -> Option<LeaseEnd> {
         let view = self.run.view();
         let is_new = |end: &LeaseEnd| {

@@ -11,8 +11,8 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
         m.up().any(|s| has_completed(s, false))
     }),
     // `with_voters_as_servers` has reworded these.
-    ("sN is a server only in a discarded entry", are_discarded),
-    ("sN are servers only in a discarded entry", are_discarded),
+    ("sN is a server only in an abandoned entry", are_discarded),
+    ("sN are servers only in an abandoned entry", are_discarded),
     ("With no heartbeats, it keeps asking for votes", keep_asking),
     ("With no heartbeats, they keep asking for votes", keep_asking),
 ];

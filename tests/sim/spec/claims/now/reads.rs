@@ -80,7 +80,7 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
 
 /// Sentences about a leader that is far from all others or no longer a voter, or whose joint configuration the Members pane does not show.
 pub(super) const RARE_SENTENCES: &[(&str, Judge)] = &[
-    ("sN has no lease: one lasts N ticks, and a round trip at least N", |m, n| {
+    ("sN has no lease: a lease lasts N ticks, but a round trip takes at least N", |m, n| {
         let [.., leader, length, round_trip] = *n else { return false };
         let is_confirmed =
             |line: &str| answers(m, line).iter().any(|it| matches!(it, Outcome::Seen { .. }));
