@@ -259,6 +259,12 @@ impl Story {
     /// Updates the position to match the history's current moment. Several positions can share a moment, for example
     /// after a `back`. Then this prefers the last one that is not beyond the old position.
     pub fn follow(&mut self, history: &History) {
+        // A jump to a mark usually finds its position within a few statements, however long the play is.
+        let up_to_old_position = &self.path[..=self.position];
+        if let Some(position) = up_to_old_position.iter().rposition(|it| history.is_at(*it)) {
+            self.position = position;
+            return;
+        }
         let passed =
             self.path.iter().enumerate().filter(|(_, moment)| history.has_passed(**moment));
         let nearest = passed.max_by_key(|&(position, moment)| {
