@@ -12,11 +12,9 @@ impl Simulation {
     /// The error is a message for the user.
     #[doc(hidden)]
     pub fn find(&mut self, line: &str, states: usize) -> Result<(), String> {
+        self.check_searchable()?;
         let (condition, budget) =
             parse_search(line, states, self.view(), &self.setup, &self.names)?;
-        if self.view().setup().node.lease {
-            return Err(NO_SEARCH_WITH_LEASES.to_owned());
-        }
         self.player.end_auto_ticks();
         let run = self.outlook().trial_copy();
         let bytes_max = self.history.bytes_max();
@@ -28,6 +26,11 @@ impl Simulation {
             budget,
         ));
         Ok(())
+    }
+
+    /// Fails if the run cannot be searched for any condition.
+    pub(crate) fn check_searchable(&self) -> Result<(), &'static str> {
+        if self.view().setup().node.lease { Err(NO_SEARCH_WITH_LEASES) } else { Ok(()) }
     }
 
     pub(crate) fn current_search(&self) -> Option<&PathSearch> {

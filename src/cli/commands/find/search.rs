@@ -22,13 +22,14 @@ pub fn starting_state(args: &FindArgs) -> Result<Result<Simulation, String>> {
     })
 }
 
-/// Searches, and applies the path that it finds. The outer error is an invalid condition; the inner one says why a
+/// Searches, and applies the path that it finds. The outer error is a refused search; the inner one says why a
 /// statement failed while the search ran.
 pub fn search(
     simulation: &mut Simulation,
     condition: &str,
     budget: usize,
 ) -> Result<Result<SearchResult, String>> {
+    simulation.check_searchable().map_err(anyhow::Error::msg)?;
     simulation.find(condition, budget).map_err(anyhow::Error::msg).context("CONDITION")?;
     let mut outcome = Err("the search was interrupted".to_owned());
     while simulation.is_busy() {
