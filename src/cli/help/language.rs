@@ -63,7 +63,7 @@ pub fn page() -> String {
             page.entry(verb.usage, verb.sentence, verb.example);
         }
     }
-    page.heading("Settings, with their defaults");
+    page.heading("Settings, with their defaults; a plain new window has `pipeline off`");
     for row in SETTINGS {
         let default = row.default_text();
         let example = format!("set {} {}", row.word, row.example);
