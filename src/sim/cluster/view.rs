@@ -132,14 +132,16 @@ impl<'a> ClusterView<'a> {
         self.members_before(entry)?.joint.map(|_| JointStep::End)
     }
 
-    /// The membership before an entry. Searches all logs, because a new server's log may lack it.
+    /// The membership before an entry. `None` if no log has the entry.
     pub(crate) fn members_before(self, entry: Entry<'_>) -> Option<Members> {
-        self.nodes()
-            .filter(|node| {
-                entry.index > node.log().base().index
-                    && node.log().term_at(entry.index) == Some(entry.term)
-            })
-            .map(|node| node.members_at(entry.index.prev()))
+        let holder = self.nodes().find(|node| {
+            entry.index > node.log().base().index
+                && node.log().term_at(entry.index) == Some(entry.term)
+        })?;
+        // A new server knows no members before the first change in its log.
+        let first_members = self.nodes().map(|node| node.member.initial_config.into());
+        std::iter::once(holder.members_at(entry.index.prev()))
+            .chain(first_members)
             .find(|members| !members.voters.is_empty())
     }
 

@@ -174,3 +174,30 @@ fn an_earlier_restart_with_nothing_on_disk_is_not_called_a_loss() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.keys("3 x r").line("wipe s3").sees("s3 restarts from its disk").misses("forgotten");
 }
+
+/// Three servers after two unsafe additions, which have reached only s1 and the new servers.
+fn split_as_in_figure_10() -> TestWindow {
+    let mut window = elected(3, false).sized(120, 40);
+    window.line("break one-change-at-a-time; add s4; add s5").line("split 145|23; settle");
+    window
+}
+
+#[test]
+fn a_change_keeps_its_name_when_only_new_servers_have_it() {
+    let mut window = split_as_in_figure_10();
+    // An alarm ends its line.
+    for line in ["elect s2", "settle", "settle", "partition s1 s2 s3 | s4 s5", "settle", "settle"] {
+        window.line(line);
+    }
+    assert!(window.view().node(NodeId(1)).unwrap().members().voters.len() == 3);
+    let row = window.row("s4  ●");
+    assert!(row.contains("+s4") && row.contains("+s5"), "{}", window.shown());
+}
+
+#[test]
+fn the_projector_names_the_candidate_if_its_rival_needs_fewer_votes() {
+    let mut window = split_as_in_figure_10();
+    window.keys("V").line("elect s4").sees("3 votes win");
+    window.line("elect s2").misses("votes win");
+    assert!(["s4 needs 3", "s2 needs 2"].iter().any(|it| window.shown().contains(it)));
+}

@@ -1,5 +1,6 @@
 //! The first line of the presenter view: who leads, or how the election stands, and where the run is.
 
+use crate::raft::node::Role;
 use crate::session::Page;
 use crate::session::slide_show::PageCounter;
 use crate::sim::cluster::NodeView;
@@ -57,6 +58,9 @@ pub(super) fn draw_headline(
     {
         let _ = match tally.halves() {
             Some([old, new]) => write!(status, "needs {} old, {} new ", old.needed(), new.needed()),
+            None if has_rival_with_other_voters(view, candidate) => {
+                write!(status, "{} needs {} ", candidate.id(), tally.needed())
+            }
             None => write!(status, "{} votes win ", tally.needed()),
         };
     }
@@ -198,4 +202,13 @@ fn headlines(
         headlines.push((text, theme.loud().bold()));
     }
     headlines
+}
+
+/// Whether another candidate or leader of the same term counts votes among other servers.
+fn has_rival_with_other_voters(view: &View<'_>, candidate: NodeView<'_>) -> bool {
+    view.seen_nodes().any(|rival| {
+        matches!(rival.role(), Some(Role::Candidate | Role::Leader))
+            && rival.hard_state().term == candidate.hard_state().term
+            && rival.members().voters != candidate.members().voters
+    })
 }
