@@ -200,3 +200,10 @@ fn a_stale_answer_by_lease_or_at_a_follower_looks_stale() {
         assert_has(&why(&mut window), &["x=2 (#", "before the read began"]);
     }
 }
+
+#[test]
+fn a_refused_read_at_a_follower_names_the_setting() {
+    let mut window = after(3, STORED).sized(200, 50);
+    window.line("read s3 x").sees("only a leader answers reads while followerreads is off");
+    window.line("submit s2 x=2").sees("only a leader takes commands");
+}

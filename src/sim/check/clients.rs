@@ -295,7 +295,7 @@ impl Checker {
         if applied < seen_before {
             let state = describe_log(applied);
             let problem = format!(
-                "answers {request} as of {state}, but another client had already seen #{seen_before}"
+                "answers a read ({request}) as of {state}, but another client had already seen #{seen_before}"
             );
             let faults = proof.and_then(|proof| self.lease_faults(cx, request, proof));
             self.report_stale_read(cx, problem, faults.unwrap_or_default());

@@ -226,15 +226,20 @@ fn entries_through(applied: Index) -> String {
     }
 }
 
+/// What a server that refuses a request knows about the leader.
+pub(crate) fn known_leader(leader: Option<NodeId>) -> String {
+    match leader {
+        Some(leader) => format!("as far as it knows, that is {leader}"),
+        None => "it knows of no leader".to_owned(),
+    }
+}
+
 fn refusal_reason(refusal: Refusal) -> String {
     match refusal {
         Refusal::NoReadIndex(Some(leader)) => format!("{leader} gave it no read index"),
         Refusal::NoReadIndex(None) => "it knows no leader to ask for a read index".to_owned(),
-        Refusal::NotLeader(Some(leader)) => {
-            format!("only a leader takes commands, and as far as it knows, that is {leader}")
-        }
-        Refusal::NotLeader(None) => {
-            "only a leader takes commands, and it knows of no leader".to_owned()
+        Refusal::NotLeader(leader) => {
+            format!("only a leader takes commands, and {}", known_leader(leader))
         }
         Refusal::Transferring(to) => {
             format!("it is handing over to {to}, and takes no requests until that is over")

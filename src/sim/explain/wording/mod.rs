@@ -31,9 +31,12 @@ use crate::raft::node::rules::{Rule, RuleName};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::state::SessionEntry;
 use crate::raft::text::join_with;
-use crate::sim::cluster::event::clauses::{answered_with, asked_to_with, since, what_ended_wait};
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::clauses::{
+    answered_with, asked_to_with, known_leader, since, what_ended_wait,
+};
 use crate::sim::cluster::event::reason_form::ReasonForm;
-use crate::sim::cluster::event::{ClusterEvent, Fact, Retry, UnknownReason};
+use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, Retry, UnknownReason};
 pub(crate) use circumstances::{
     Circumstances, Events, OnCopy, are_in_same_step, is_circumstance, is_restart_after_wipe,
 };
@@ -265,6 +268,12 @@ fn reason_in(
         }
         Fact::Restarted { .. } if is_restart_after_wipe(event, run.events_before(event.id)) => {
             form_after_wipe(wording).with_cause(since(event.cause, wording.actor))
+        }
+        Fact::Answered { request, outcome: Outcome::Refused(Refusal::NotLeader(leader)) }
+            if matches!(run.request(request)?, Request::Read { .. }) =>
+        {
+            let known = known_leader(leader);
+            format!("only a leader answers reads while followerreads is off, and {known}")
         }
         Fact::Asked { request, .. } if run.request(request).is_some() => {
             format!("a client sent this request ({request})")
