@@ -167,3 +167,23 @@ fn the_advice_names_a_new_client_although_the_old_ones_requests_are_forgotten() 
     );
     assert_has(&advice(&mut window, ":", "retry"), "from c6 1");
 }
+
+#[test]
+fn the_prompt_says_how_a_client_loses_its_answer() {
+    let mut window = after(3, "elect s2; settle; submit tea=hot c7:1; tick");
+    for line in ["drop reply", "lose the answer", "drop s2->client", "drop client response"] {
+        assert_has(&advice(&mut window, ":", line), "crash its server before it answers");
+    }
+    window.line("crash s2; elect s3; settle").line("retry").line("settle");
+    assert_has(&window.row("s3  ★"), "skipped");
+}
+
+#[test]
+fn a_first_try_that_ends_after_its_retry_does_not_hide_the_success() {
+    let first_try = "elect s1; settle; isolate s1; submit s1 tea=hot c7:1; elect s2; settle";
+    let mut window = after(3, first_try).sized(80, 24);
+    window.line("submit s2 tea=hot c7:1; settle; heal; settle");
+    window.sees("tea=hot c7:1 at s1  no answer, but its retry succeeded");
+    let mut window = after(3, first_try).sized(80, 24);
+    window.line("submit s2 tea=hot c7:2; settle; heal; settle").sees("no answer: s1 stepped down");
+}

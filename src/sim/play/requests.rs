@@ -150,6 +150,15 @@ impl RequestLog {
         })
     }
 
+    /// Whether a numbered command was sent again after this request, and succeeded.
+    pub(crate) fn has_successful_retry(&self, record: &RequestRecord) -> bool {
+        record.what.serial().is_some()
+            && self
+                .iter()
+                .filter(|it| it.id > record.id && it.what == record.what)
+                .any(|retry| matches!(retry.outcome, Some((Outcome::Ok | Outcome::Repeated(_), _))))
+    }
+
     fn push(&mut self, record: RequestRecord) {
         self.has_newer_request = true;
         let records = Arc::make_mut(&mut self.records);

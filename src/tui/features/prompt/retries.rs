@@ -12,15 +12,27 @@ use crate::tui::state::App;
 use std::sync::Arc;
 
 const RETRY_VERBS: &str = "retry resend";
+const ANSWER_WORDS: &str = "reply answer response client";
+const LOST_ANSWER: &str = "only messages between servers can be dropped, as in `drop s2->s1`. To leave a client without its answer, crash its server before it answers";
 
-/// What to type instead of a line that was refused, at either prompt. `None` if it has neither verb.
+/// What to type instead of a line that was refused, at either prompt. `None` if it is not about retries or counters.
 pub(super) fn advise(app: &App, line: &str) -> Option<String> {
     match first_word(line) {
         (verb, _) if is_one_of(verb, RETRY_VERBS) => Some(advise_on_retry(app)),
+        (verb, rest) if is_one_of(verb, "drop lose") && names_answer(rest) => {
+            Some(LOST_ANSWER.to_owned())
+        }
         (verb, key) if is_one_of(verb, "incr inc increment") => advise_on_sum(app, key, 1),
         (verb, key) if is_one_of(verb, "decr dec decrement") => advise_on_sum(app, key, -1),
         _ => None,
     }
+}
+
+/// Whether the arguments of `drop` name a reply or a client, and no link between two servers.
+fn names_answer(arguments: &str) -> bool {
+    let (_, receiver) = arguments.rsplit_once('>').unwrap_or(("", arguments));
+    let mut words = receiver.split_whitespace().skip_while(|word| is_one_of(word, "the a its"));
+    words.next().is_some_and(|word| is_one_of(word, ANSWER_WORDS))
 }
 
 /// The statement for `retry`, if the command has a number and so cannot run twice.
