@@ -277,6 +277,12 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         ("flush", "transfer s3", "transfer leader s3"),
         ("flush", "read port from s2", "read s2 port"),
         ("flush", "peek port at s3", "peek s3 port"),
+        ("flush", "snapshot every 5", "set snapshot 5"),
+        ("flush", "snapshots every 8 entries", "set snapshot 8"),
+        ("flush", "reads lease", "set lease on"),
+        ("flush", "reads at followers", "set followerreads on"),
+        ("flush", "sessions off", "break retry-applies-once"),
+        ("break retry-applies-once", "dedup on", "mend retry-applies-once"),
         ("flush", "slow down s3", "latency s3 3, set delay 3"),
     ] {
         assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");

@@ -122,6 +122,14 @@ fn reword(app: &App, verb: &str, rest: &str) -> Option<String> {
         ("transfer", [server] | ["to", server]) if !is_one_of(server, "leader") => {
             format!("transfer leader {server}")
         }
+        ("snapshot" | "snapshots" | "compact", ["every", count] | ["every", count, "entries"]) => {
+            format!("set snapshot {count}")
+        }
+        ("reads", [.., "lease" | "leases"]) => "set lease on".to_owned(),
+        ("reads", [.., "follower" | "followers"]) => "set followerreads on".to_owned(),
+        ("sessions" | "dedup" | "deduplication", [state @ ("on" | "off")]) => {
+            format!("{} retry-applies-once", if *state == "on" { "mend" } else { "break" })
+        }
         ("clock", [server, "slow" | "slower"]) => format!("clock {server} 0.5"),
         ("clock", [server, "fast" | "faster"]) => format!("clock {server} 2"),
         ("clock", [server, "stop" | "stopped" | "off"]) => format!("clock {server} 0"),
