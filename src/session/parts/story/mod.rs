@@ -265,13 +265,15 @@ impl Story {
             self.position = position;
             return;
         }
-        let passed =
-            self.path.iter().enumerate().filter(|(_, moment)| history.has_passed(**moment));
-        let nearest = passed.max_by_key(|&(position, moment)| {
-            let is_up_to_old_position = position <= self.position;
-            (moment.steps, is_up_to_old_position, position)
-        });
-        self.position = nearest.map_or(0, |(position, _)| position);
+        let mut nearest = None;
+        for (position, moment) in self.path.iter().enumerate().rev() {
+            let rank = Some((moment.steps, position <= self.position, position));
+            // The rank is compared first, because `has_passed` climbs the tree of branches.
+            if rank > nearest && history.has_passed(*moment) {
+                nearest = rank;
+            }
+        }
+        self.position = nearest.map_or(0, |(.., position)| position);
     }
 
     /// The moment after this many of the play's steps.
