@@ -174,6 +174,7 @@ fn the_prompt_says_how_a_client_loses_its_answer() {
     for line in ["drop reply", "lose the answer", "drop s2->client", "drop client response"] {
         assert_has(&advice(&mut window, ":", line), "crash its server before it answers");
     }
+    assert!(!advice(&mut window, ":", "drop reply from s1 to s2").contains("client"));
     window.line("crash s2; elect s3; settle").line("retry").line("settle");
     assert_has(&window.row("s3  ★"), "skipped");
 }
@@ -183,7 +184,9 @@ fn a_first_try_that_ends_after_its_retry_does_not_hide_the_success() {
     let first_try = "elect s1; settle; isolate s1; submit s1 tea=hot c7:1; elect s2; settle";
     let mut window = after(3, first_try).sized(80, 24);
     window.line("submit s2 tea=hot c7:1; settle; heal; settle");
-    window.sees("tea=hot c7:1 at s1  no answer, but its retry succeeded");
+    window.sees("tea=hot c7:1 at s1  no answer, but its retry was answered");
+    let mut window = after(3, &first_try.replace("tea=hot", "get tea")).sized(80, 24);
+    window.line("submit s2 get tea c7:1; settle; heal; settle").sees("its retry was answered");
     let mut window = after(3, first_try).sized(80, 24);
     window.line("submit s2 tea=hot c7:2; settle; heal; settle").sees("no answer: s1 stepped down");
 }

@@ -150,13 +150,15 @@ impl RequestLog {
         })
     }
 
-    /// Whether a numbered command was sent again after this request, and succeeded.
-    pub(crate) fn has_successful_retry(&self, record: &RequestRecord) -> bool {
+    /// Whether a numbered command was sent again after this request, and answered.
+    pub(crate) fn has_answered_retry(&self, record: &RequestRecord) -> bool {
         record.what.serial().is_some()
-            && self
-                .iter()
-                .filter(|it| it.id > record.id && it.what == record.what)
-                .any(|retry| matches!(retry.outcome, Some((Outcome::Ok | Outcome::Repeated(_), _))))
+            && self.iter().filter(|it| it.id > record.id && it.what == record.what).any(|retry| {
+                !matches!(
+                    retry.outcome,
+                    None | Some((Outcome::Refused(_) | Outcome::Unknown(_), _))
+                )
+            })
     }
 
     fn push(&mut self, record: RequestRecord) {

@@ -6,6 +6,7 @@ use crate::raft::state::Store;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, Request, RequestTarget};
 use crate::sim::play::Instruction;
+use crate::sim::play::names::node_word;
 use crate::sim::play::verbs::request_text;
 use crate::tui::parsers::{first_word, is_one_of};
 use crate::tui::state::App;
@@ -28,11 +29,10 @@ pub(super) fn advise(app: &App, line: &str) -> Option<String> {
     }
 }
 
-/// Whether the arguments of `drop` name a reply or a client, and no link between two servers.
+/// Whether the arguments of `drop` name a reply or a client, and fewer than two servers.
 fn names_answer(arguments: &str) -> bool {
-    let (_, receiver) = arguments.rsplit_once('>').unwrap_or(("", arguments));
-    let mut words = receiver.split_whitespace().skip_while(|word| is_one_of(word, "the a its"));
-    words.next().is_some_and(|word| is_one_of(word, ANSWER_WORDS))
+    let is_answer = arguments.split([' ', '>']).any(|word| is_one_of(word, ANSWER_WORDS));
+    is_answer && arguments.split([' ', '-', '>']).filter_map(node_word).count() < 2
 }
 
 /// The statement for `retry`, if the command has a number and so cannot run twice.

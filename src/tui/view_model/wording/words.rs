@@ -257,12 +257,12 @@ fn outcome_text(
             TransferFailure::OtherLeads(leader) => format!("unknown: {leader} took over instead"),
             TransferFailure::Crashed => format!("unknown: {server} {crashed}"),
         },
-        // A single server does not know about requests to other servers.
+        // From one server's viewpoint, retries at other servers are hidden.
         Outcome::Unknown(_)
             if view.shows().viewpoint.is_none()
-                && view.simulation.requests().has_successful_retry(record) =>
+                && view.simulation.requests().has_answered_retry(record) =>
         {
-            "no answer, but its retry succeeded".to_owned()
+            "no answer, but its retry was answered".to_owned()
         }
         Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} {crashed}"),
         Outcome::Unknown(why) => format!("no answer: {server} {}", what_ended_wait(*why)),
