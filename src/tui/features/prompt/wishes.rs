@@ -125,8 +125,12 @@ fn reword(app: &App, verb: &str, rest: &str) -> Option<String> {
         ("snapshot" | "snapshots" | "compact", ["every", count] | ["every", count, "entries"]) => {
             format!("set snapshot {count}")
         }
-        ("reads", [.., "lease" | "leases"]) => "set lease on".to_owned(),
-        ("reads", [.., "follower" | "followers"]) => "set followerreads on".to_owned(),
+        ("reads", ["lease" | "leases"] | ["by" | "with", "lease" | "leases"]) => {
+            "set lease on".to_owned()
+        }
+        ("reads", ["follower" | "followers"] | ["at" | "from", "follower" | "followers"]) => {
+            "set followerreads on".to_owned()
+        }
         ("sessions" | "dedup" | "deduplication", [state @ ("on" | "off")]) => {
             format!("{} retry-applies-once", if *state == "on" { "mend" } else { "break" })
         }
