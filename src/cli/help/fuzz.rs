@@ -12,8 +12,8 @@ pub fn page() -> String {
                  every step is checked against the invariants. Then the faults end for a random majority but not for the other \
                  servers, and that majority must make progress. Each finding is shortened and saved as a play. A seed's \
                  outcome depends on nothing but the seed and these options, so ranges of seeds can be shared out. The \
-                 exit code is 0 if nothing was found, and 1 if something was. It is also 1 if a run ran out of memory, or if \
-                 the profile `long` or `soak` left a coverage counter at zero. It is 130 if the search was interrupted first.";
+                 exit code is 0 if nothing was found, and 1 after a finding. It is also 1 if a run ran out of memory, or if \
+                 the profile `long` or `soak` left a coverage counter at zero. It is 130 if the search was interrupted before any finding.";
     let mut lines = wrapped("", intro);
     let profiles = PROFILES.iter().map(|row| {
         let sentence = format!("{} {} ticks with faults.", row.sentence, row.ticks);

@@ -63,12 +63,13 @@ pub fn page() -> String {
             page.entry(verb.usage, verb.sentence, verb.example);
         }
     }
-    page.heading("Settings, with their defaults; a plain new window has `pipeline off`");
+    page.heading("Settings, with their defaults");
     for row in SETTINGS {
         let default = row.default_text();
         let example = format!("set {} {}", row.word, row.example);
         page.entry(&[&format!("set {default}")], row.sentence, &example);
     }
+    page.text += "\nA window that is opened without a play or --do has `set pipeline off`.\n";
     page.conditions();
     page.server_fields();
     page.message_fields();

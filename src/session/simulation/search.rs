@@ -28,7 +28,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Fails if the run cannot be searched for any condition.
+    /// Fails if leases are on, because `find` stops all clocks.
     pub(crate) fn check_searchable(&self) -> Result<(), &'static str> {
         if self.view().setup().node.lease { Err(NO_SEARCH_WITH_LEASES) } else { Ok(()) }
     }

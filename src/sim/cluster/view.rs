@@ -132,7 +132,7 @@ impl<'a> ClusterView<'a> {
         self.members_before(entry)?.joint.map(|_| JointStep::End)
     }
 
-    /// The membership before an entry. `None` if no log has the entry.
+    /// The membership before an entry. `None` if no log has the entry, or if no server knows the first members.
     pub(crate) fn members_before(self, entry: Entry<'_>) -> Option<Members> {
         let holder = self.nodes().find(|node| {
             entry.index > node.log().base().index

@@ -198,6 +198,5 @@ fn a_change_keeps_its_name_when_only_new_servers_have_it() {
 fn the_projector_names_the_candidate_if_its_rival_needs_fewer_votes() {
     let mut window = split_as_in_figure_10();
     window.keys("V").line("elect s4").sees("3 votes win");
-    window.line("elect s2").misses("votes win");
-    assert!(["s4 needs 3", "s2 needs 2"].iter().any(|it| window.shown().contains(it)));
+    window.line("elect s2").misses("votes win").sees("s2 needs 2");
 }

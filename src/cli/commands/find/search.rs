@@ -22,7 +22,7 @@ pub fn starting_state(args: &FindArgs) -> Result<Result<Simulation, String>> {
     })
 }
 
-/// Searches, and applies the path that it finds. The outer error is a refused search; the inner one says why a
+/// Searches, and applies the path that it finds. The outer error says why the search cannot start; the inner one says why a
 /// statement failed while the search ran.
 pub fn search(
     simulation: &mut Simulation,

@@ -204,7 +204,7 @@ fn headlines(
     headlines
 }
 
-/// Whether another candidate or leader of the same term counts votes among other servers.
+/// Whether another candidate or leader of the same term has a different set of voters.
 fn has_rival_with_other_voters(view: &View<'_>, candidate: NodeView<'_>) -> bool {
     view.seen_nodes().any(|rival| {
         matches!(rival.role(), Some(Role::Candidate | Role::Leader))
