@@ -69,7 +69,7 @@ pub fn page() -> String {
         let example = format!("set {} {}", row.word, row.example);
         page.entry(&[&format!("set {default}")], row.sentence, &example);
     }
-    page.text += "\nA window that is opened without a play or --do has `set pipeline off`.\n";
+    page.text += "\nA new window without a play or --do begins with `set pipeline off`.\n";
     page.conditions();
     page.server_fields();
     page.message_fields();
