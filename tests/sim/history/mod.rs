@@ -4,6 +4,7 @@ mod binary_values;
 mod branches;
 mod escapes;
 mod old_sessions;
+mod repeats;
 mod saving;
 mod search;
 mod time_travel;

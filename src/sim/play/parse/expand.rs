@@ -104,9 +104,7 @@ impl<'t> Expander<'t> {
             self.scope.nodes = server.0;
             is_repeatable = false;
         }
-        if let Instruction::Mark(name) = &instruction
-            && iteration.is_none()
-        {
+        if let Instruction::Mark(name) = &instruction {
             self.scope.marks.insert(name.clone());
         }
         self.repeatable_start = if is_repeatable { Some(span.tokens.start) } else { None };

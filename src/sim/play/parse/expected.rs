@@ -78,9 +78,7 @@ impl Vocabulary {
     });
     pub const NAME: Self =
         Self::new("the name of a request", |scope| name_candidates(scope.names.iter()));
-    pub const MARK: Self = Self::new("an earlier `mark` that is not inside a `repeat`", |scope| {
-        name_candidates(&scope.marks)
-    });
+    pub const MARK: Self = Self::new("an earlier `mark`", |scope| name_candidates(&scope.marks));
 
     const fn new(description: &'static str, candidates: fn(&Scope) -> Vec<Candidate>) -> Self {
         Self { description, candidates }

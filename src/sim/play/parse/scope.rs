@@ -11,7 +11,7 @@ pub struct Scope {
     pub nodes: u64,
     /// The request and server names that earlier statements have introduced.
     pub names: NamesInUse,
-    /// Marks that earlier statements have set outside any `repeat`.
+    /// Marks that earlier statements have set.
     pub marks: BTreeSet<Arc<str>>,
     pub(super) source: Source,
 }
