@@ -1,4 +1,4 @@
-//! A session stores its play with `repeat` lines. They must read back as the statements that they stand for.
+//! A session stores its play with `repeat` lines. Parsing them must give the original statements.
 
 use crate::support::lines;
 use granary::play::parse_play;
@@ -11,7 +11,7 @@ fn instructions(simulation: &Simulation) -> Vec<Instruction> {
     open.play.statements.iter().map(|statement| statement.what.clone()).collect()
 }
 
-/// Asserts that a session keeps this play. Returns whether it has a `repeat`, or `None` if the text is not a play.
+/// Asserts that a session keeps this play. Returns whether the file has a `repeat`, or `None` if the text is not a play.
 fn assert_play_is_kept(text: &str) -> Option<bool> {
     let simulation = Simulation::open(OpenPlay::new("repeats", parse_play(text).ok()?));
     let file = whole_text(&simulation);
@@ -28,7 +28,7 @@ fn a_session_keeps_a_play_that_goes_back_to_repeated_marks() {
 }
 
 #[test]
-fn a_session_keeps_every_example_line_that_is_repeated_or_counts_up() {
+fn a_session_keeps_repetitions_of_every_example_line() {
     let examples = std::fs::read_to_string(lines::path("sim/language/lines.txt"));
     let mut repeat_count = 0;
     for line in examples.expect("the file is there").lines() {

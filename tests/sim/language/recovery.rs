@@ -23,6 +23,8 @@ fn a_mistake_has_no_follow_on_errors_and_does_not_hide_a_later_one() {
         "submit city=New York as Move\nexpect Move ok",
         "repeat 3: sumbit k=$i as w$i\nexpect w2 ok",
         "mark \"calm\"\nback calm",
+        "repeat 2: mrk m$i; tick\nback m2",
+        "repeat x: mark m$i\nback m2",
         "repeat 3\ncrash s$i\nend",
         "repeat 3 {\ncrash s$i\n}",
         "repeat 3:\ncrsh s$i\nend",

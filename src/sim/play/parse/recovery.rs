@@ -160,7 +160,8 @@ impl RemovalEffects {
             || (names_server && may_be(&SERVER_ADDING_VERBS))
             || words.iter().any(|word| SERVER_ADDING_VERBS.contains(word));
         let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
-        let mark_words = words.iter().filter(|_| may_be(&["mark"]));
+        // The piece of a `repeat` includes its first statement, which may be a `mark`.
+        let mark_words = words.iter().filter(|_| may_be(&["mark", "repeat"]));
         // The `as` itself may be misspelled, so also treat a request's last word as a name.
         let request_name = words.last().filter(|_| may_be(&["submit", "read", "peek"]));
         let names = after_as.skip(1).chain(mark_words.skip(1)).chain(request_name);

@@ -49,7 +49,7 @@ pub(super) const VERBS: &[Verb] = &[
         "goal leader \"Get a leader.\"\nsolve: until leader",
         Form::Script(syntax!(|instruction: SOLUTION| Instruction::Solve(instruction)))),
     verb("back", &["back NAME", "back step N"],
-        "Makes the cluster what it was at `mark NAME`, or after N steps.",
+        "Makes the cluster what it was at the last `mark NAME`, or after N steps.",
         "mark before; crash s1; back before",
         Form::Script(Syntax { read: read_back, write: write_back })),
     verb("be", &["be NODE", "be nobody"],
