@@ -16,6 +16,7 @@ use granary::session::OpenPlay;
 use granary::session::journal::FileChange;
 use granary::session::saved::saving::{
     LINE_BYTES_MAX, SaveError, crash_report, in_shell_quotes, play_text, replay_line, saved_text,
+    whole_text,
 };
 use granary::session::{
     At, BUDGET, Failure, NoObserver, Run, ShippedPlay, Simulation, StatementOutcome, Verdict,
@@ -739,6 +740,29 @@ fn a_long_play_is_opened_and_restored_in_linear_time() {
         let (short, long) = (seconds(2_000), seconds(20_000));
         f64::max(long[0] / short[0], long[1] / short[1])
     });
+}
+
+/// On resume, a jump beyond the play's position searches every position. If the positions were all at the end of the file,
+/// each would need such a jump, and resuming would take quadratic time.
+#[test]
+fn a_session_has_the_positions_of_a_play_next_to_their_statements() {
+    let plays = [
+        "mark fork\nrepeat 30: back fork; submit x=$i; tick 2",
+        "mark fork\nrepeat 30: back fork; crash s3; submit x=$i; tick 2",
+        "mark a; tick; mark b; back a; note \"look\"\nrepeat 30: back b; submit x=$i; tick 2",
+        "repeat 30: mark fork; submit x=$i; back fork; submit y=$i; tick",
+    ];
+    for statements in plays {
+        let play = play_of(&format!("cluster 3\nelect s1\ntick 5\n{statements}\n"));
+        let mut simulation = Simulation::open(OpenPlay::new("branches", play));
+        simulation.open_at(At::End);
+        simulation.finish_opening().expect("it has an end");
+        let file = whole_text(&simulation);
+        let (_, end) = file.rsplit_once("\nsubmit").expect("it has writes");
+        assert_eq!(end.matches("#: played").count(), 2, "{file}");
+        assert_restores(&simulation, &file);
+        assert_eq!(restored(&mut simulation).narrator().next_statement(), None);
+    }
 }
 
 #[test]

@@ -335,7 +335,12 @@ impl SessionWriter {
                     record.joined = !record.is_by_tick;
                     record.takes_over = false;
                 }
-                self.write_remarks(history, Jumps::Forbidden);
+                // A remark that needs a jump holds back all later ones. A new branch begins with a jump anyway.
+                let is_new_branch = record.start == fork_steps;
+                self.write_remarks(
+                    history,
+                    if is_new_branch { Jumps::Allowed } else { Jumps::Forbidden },
+                );
                 self.write_record(&record, branch, session);
             }
         }
