@@ -175,6 +175,7 @@ install_what_tests_use() {
   for program in zsh fish mandoc; do need "$program" || true; done
   install_redis_clients || true
   if [ "$(uname)" = Linux ]; then
+    need redis-cli redis-tools || true
     need strace || true
     need unshare util-linux || true
     need ip iproute2 || true

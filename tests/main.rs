@@ -15,7 +15,7 @@ mod support;
 mod cli;
 mod judge;
 mod raft;
-// On other systems, every client would need the password.
+// These tests use `/proc`, namespaces and other parts of Linux.
 #[cfg(target_os = "linux")]
 mod serve;
 mod session;

@@ -125,9 +125,8 @@ pub enum CliCommand {
     Judge(JudgeArgs),
     /// Run a server process of a cluster, for Redis clients
     ///
-    /// A new cluster starts once all its founders run. Only local clients can connect. Those of other users, and all on
-    /// macOS, need the password in the file `password`. Anyone who has the file `cluster` can speak for any server. On
-    /// Windows, it needs WSL.
+    /// A new cluster starts once all its founders run. Only local clients can connect, and they must send the password
+    /// in the file `password`. Anyone who has the file `cluster` can speak for any server. On Windows, it needs WSL.
     Serve(ServeArgs),
     /// List the lessons and challenges, or print a worksheet or a guide
     Lessons(LessonsArgs),

@@ -145,7 +145,7 @@ impl Listener {
     }
 
     fn admit(&mut self, stream: mio::net::TcpStream, clients: &Clients) -> io::Result<()> {
-        let is_local = ends_of(&stream)?.is_local();
+        let is_local = Ends { local: stream.local_addr()?, remote: stream.peer_addr()? }.is_local();
         let token = self.next_token;
         self.next_token += 1;
         let socket = Socket::register(stream, &self.registry, Token(token))?;
@@ -185,8 +185,7 @@ impl Listener {
             }
             Ok(_) => {
                 if let Some(socket) = self.silent.remove(&token) {
-                    let is_trusted = is_from_own_user(&socket.stream);
-                    clients.insert(token, socket, is_trusted);
+                    clients.insert(token, socket);
                 } else if let Some(connection) = self.lobby.get_mut(&token) {
                     connection.refuse();
                 }
@@ -222,17 +221,6 @@ impl Listener {
         };
         self.mailbox.spawn(accept, identity);
     }
-}
-
-fn ends_of(stream: &mio::net::TcpStream) -> io::Result<Ends> {
-    Ok(Ends { local: stream.local_addr()?, remote: stream.peer_addr()? })
-}
-
-/// Whether the system says that the client's socket belongs to this process's user.
-fn is_from_own_user(stream: &mio::net::TcpStream) -> bool {
-    let owner = ends_of(stream).ok().and_then(Ends::remote_owner);
-    // If the connection was reset meanwhile, the lookup may have found a later one between the same ports.
-    owner == Some(rustix::process::geteuid().as_raw()) && stream.peer_addr().is_ok()
 }
 
 impl LobbyEntry {

@@ -224,9 +224,13 @@ impl ServerProcess {
             ));
         }
         let password = Password::of(cluster.secret, &data_dir);
-        if let Err(error) = password.save() {
-            notifier
-                .warn(format!("{id} starts, but could not save the clients' password: {error:#}"));
+        match password.save() {
+            Ok(()) => {
+                notifier.info("Clients must send the password. For redis-cli, run:".to_owned());
+                notifier.info(password.export_command());
+            }
+            Err(error) => notifier
+                .warn(format!("{id} starts, but could not save the clients' password: {error:#}")),
         }
         let env = Environment { cluster, record_bytes: options.record_bytes, notifier };
         let replica = Replica::start(files, &mut folder, &env)?;

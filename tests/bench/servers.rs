@@ -60,13 +60,13 @@ fn compare_throughput(name: &str, clients: u32, writes: u32) {
 }
 
 fn writes_per_second(program: &str, clients: u32, writes: u32) -> f64 {
-    let servers = Servers::start(program, 3, &[]);
-    let leader = servers.leader();
+    let servers = Servers::start(program, &[]);
+    let (servers, leader) = (&servers, servers.leader());
     let start = Instant::now();
     thread::scope(|scope| {
         for number in 0..clients {
             scope.spawn(move || {
-                let mut client = Client::connect(leader).expect("the leader listens");
+                let mut client = servers.connect(leader).expect("the leader listens");
                 for _ in 0..writes / clients {
                     assert!(
                         client.set(&format!("key {number}"), "value"),
@@ -95,14 +95,18 @@ fn compare_slowest_writes() {
 
 /// With one server down, every write needs both of the others, so a stall of either one shows.
 fn slowest_write_ms(options: &[&str]) -> f64 {
-    let servers = Servers::start(PROGRAM, 2, options);
-    let mut client = Client::connect(servers.leader()).expect("the leader listens");
+    let mut servers = Servers::start(PROGRAM, options);
+    // All founders must have met before one can go down.
+    servers.leader();
+    thread::sleep(Duration::from_secs(1));
+    servers.processes[2].kill().expect("it runs");
+    let mut client = servers.connect(servers.leader()).expect("the leader listens");
     let value = "v".repeat(512_000);
     let mut slowest = Duration::ZERO;
     for number in 0..2400 {
         let start = Instant::now();
         while !client.set(&format!("key {}", number % 40), &value) {
-            client = Client::connect(servers.leader()).expect("the leader listens");
+            client = servers.connect(servers.leader()).expect("the leader listens");
         }
         slowest = slowest.max(start.elapsed());
     }
@@ -113,11 +117,11 @@ fn slowest_write_ms(options: &[&str]) -> f64 {
 struct Servers {
     processes: Vec<Child>,
     addresses: [SocketAddr; 3],
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl Servers {
-    fn start(program: &str, running: u32, options: &[&str]) -> Self {
+    fn start(program: &str, options: &[&str]) -> Self {
         // The system's temporary folder may be in memory.
         let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("it can be made");
         let listeners = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port is free"));
@@ -129,12 +133,20 @@ impl Servers {
             command.arg("--data").arg(folder.path()).stdout(Stdio::null()).stderr(Stdio::null());
             command.spawn().expect("the program runs")
         };
-        Self { processes: (1..=running).map(start).collect(), addresses, _folder: folder }
+        Self { processes: (1..=3).map(start).collect(), addresses, folder }
+    }
+
+    fn connect(&self, address: SocketAddr) -> Option<Client> {
+        let password = std::fs::read_to_string(self.folder.path().join("password")).ok()?;
+        let stream = TcpStream::connect(address).ok()?;
+        stream.set_nodelay(true).ok()?;
+        let mut client = Client(BufReader::new(stream));
+        client.call("AUTH", "default", password.trim_end()).then_some(client)
     }
 
     fn leader(&self) -> SocketAddr {
         let takes_writes = |address: &SocketAddr| {
-            Client::connect(*address).is_some_and(|mut client| client.set("leader", "found"))
+            self.connect(*address).is_some_and(|mut client| client.set("leader", "found"))
         };
         for _ in 0..3000 {
             if let Some(leader) = self.addresses.into_iter().find(takes_writes) {
@@ -158,18 +170,18 @@ impl Drop for Servers {
 struct Client(BufReader<TcpStream>);
 
 impl Client {
-    fn connect(address: SocketAddr) -> Option<Self> {
-        let stream = TcpStream::connect(address).ok()?;
-        stream.set_nodelay(true).ok()?;
-        Some(Self(BufReader::new(stream)))
-    }
-
     /// Returns whether the write was acknowledged.
     fn set(&mut self, key: &str, value: &str) -> bool {
+        self.call("SET", key, value)
+    }
+
+    /// Returns whether the reply is `OK`.
+    fn call(&mut self, command: &str, first: &str, second: &str) -> bool {
         let request = format!(
-            "*3\r\n$3\r\nSET\r\n${}\r\n{key}\r\n${}\r\n{value}\r\n",
-            key.len(),
-            value.len()
+            "*3\r\n${}\r\n{command}\r\n${}\r\n{first}\r\n${}\r\n{second}\r\n",
+            command.len(),
+            first.len(),
+            second.len()
         );
         let mut reply = String::new();
         self.0.get_mut().write_all(request.as_bytes()).is_ok()

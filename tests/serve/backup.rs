@@ -3,7 +3,7 @@
 use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, signal};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
-use crate::support::servers::redis::{self, Answer, Connection};
+use crate::support::servers::redis::{self, Answer, Connection, Endpoint};
 use crate::support::wait::{Deadline, wait_for, wait_until};
 use granary::serve::{AdminError, Backup};
 use std::fs;
@@ -60,11 +60,10 @@ fn names_in_parent_dir(cluster: &Cluster, prefix: &str) -> Vec<String> {
 }
 
 /// Sets `n0`, `n1` and so on, each until it is acknowledged, and counts them.
-fn write_in_order(addresses: &[std::net::SocketAddr], count: &AtomicUsize, is_over: &AtomicBool) {
-    for address in addresses.iter().cycle().take_while(|_| !is_over.load(SeqCst)) {
+fn write_in_order(servers: &[Endpoint], count: &AtomicUsize, is_over: &AtomicBool) {
+    for server in servers.iter().cycle().take_while(|_| !is_over.load(SeqCst)) {
         let number = count.load(SeqCst);
-        let answer =
-            redis::ask(*address, &["SET", &format!("n{number}"), &format!("{number:0500}")]);
+        let answer = redis::ask(server, &["SET", &format!("n{number}"), &format!("{number:0500}")]);
         if answer.is_ok_and(|answer| answer == Answer::simple("OK")) {
             count.fetch_add(1, SeqCst);
         }
@@ -77,13 +76,13 @@ fn write_in_order(addresses: &[std::net::SocketAddr], count: &AtomicUsize, is_ov
 fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapshot() {
     let mut cluster = Cluster::stopped(3).start_with("--max-log 1M");
     fill_with_large_values(&cluster);
-    let addresses: Vec<_> = (1..=3).map(|server| cluster.address(server)).collect();
+    let servers: Vec<_> = (1..=3).map(|server| cluster.endpoint(server)).collect();
     let file = cluster.data_dir().with_file_name("store.backup");
     let count = AtomicUsize::new(0);
     let is_over = AtomicBool::new(false);
     let acknowledged = thread::scope(|scope| {
         let _end = super::workload::SetOnDrop(&is_over);
-        scope.spawn(|| write_in_order(&addresses, &count, &is_over));
+        scope.spawn(|| write_in_order(&servers, &count, &is_over));
         wait_until("20 acknowledged writes", || count.load(SeqCst) >= 20);
         let acknowledged = count.load(SeqCst);
         let top = cluster.data_dir();
@@ -324,7 +323,8 @@ fn an_old_server_cannot_join_the_restored_cluster_at_its_address() {
     assert_eq!(old.run_in_parent_dir(&words).0, 0);
     old.run(1, old.command_in(1, &new_top));
     old.wait_for_output(1, "s2 has a different file `cluster`");
-    let mut connection = Connection::open(old.address(1)).expect("it listens");
+    let restored = Endpoint { password_file: new_top.join("password"), ..old.endpoint(1) };
+    let mut connection = Connection::open(&restored).expect("it listens");
     connection.send(&[["GET", "x"]]).expect("it reads");
     assert!(connection.read().expect("it answers").is_error("CLUSTERDOWN"));
 }

@@ -11,7 +11,7 @@ fn bytes_of(lines: &[&str]) -> Vec<u8> {
 }
 
 fn exchange(cluster: &Cluster, bytes: &[u8]) -> String {
-    String::from_utf8(redis::exchange(cluster.address(1), bytes)).expect("it is text")
+    String::from_utf8(redis::exchange(cluster.endpoint(1).log_in(), bytes)).expect("it is text")
 }
 
 /// The replies are those of Redis 8 in cluster mode.
@@ -81,7 +81,7 @@ fn the_commands_of_a_connection_take_effect_in_their_order() {
     }
     let lines: Vec<_> = lines.iter().map(String::as_str).collect();
     let answers = wait_for("a pipeline that one leader answers", || {
-        let answers = redis::pipeline(cluster.address(cluster.leader()), &lines);
+        let answers = redis::pipeline(&cluster.endpoint(cluster.leader()), &lines);
         // On a busy machine, leadership can change in between.
         (!answers.iter().any(|answer| answer.is_error(""))).then_some(answers)
     });
@@ -94,7 +94,7 @@ fn a_transaction_is_refused_whole() {
     cluster.set("kept", "1");
     let lines = ["MULTI", "SET m 1", "DEL kept", "EXEC", "multi", "SET m 2", "DISCARD", "EXEC"];
     let answers =
-        redis::pipeline(cluster.address(1), &[&lines[..], &["GET m", "GET kept"]].concat());
+        redis::pipeline(&cluster.endpoint(1), &[&lines[..], &["GET m", "GET kept"]].concat());
     let words = answers.iter().map(|answer| match answer {
         Answer::Error(text) | Answer::Simple(text) | Answer::Bulk(text) => text.split(' ').next(),
         _ => Some("nil"),
@@ -116,7 +116,7 @@ fn a_request_beyond_a_limit_is_refused_and_the_connection_goes_on() {
         &["DEL", "x", "y"],
         &vec!["MGET"; 70_000],
     ];
-    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     for words in wrong {
         connection.send(&[words, &["GET", "x"]]).expect("it reads");
         assert!(connection.read().expect("it answers").is_error("ERR"), "{}", words[0]);
@@ -202,7 +202,7 @@ fn a_long_pipeline_may_be_written_whole_before_any_reply_is_read() {
     let cluster = Cluster::start(1);
     let value = "v".repeat(100);
     cluster.set("x", &value);
-    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     connection.send(&vec![["GET", "x"]; 300_000]).expect("it reads");
     assert!((0..300_000).all(|_| connection.read().is_ok_and(|it| it == Answer::bulk(&value))));
 }
@@ -213,7 +213,7 @@ fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
     cluster.start_after(1, "ulimit -n 256");
     assert_eq!(cluster.info_number(1, "maxclients"), 128);
     let ping = || {
-        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
         connection.send(&[["PING"]]).expect("it reads");
         (connection.read().expect("it answers"), connection)
     };
@@ -236,7 +236,7 @@ fn clients_that_hoard_memory_are_disconnected_and_others_are_served() {
     cluster.set("x", "5");
     cluster.set("large", &"v".repeat(1 << 20));
     let connect = |bytes: &[u8]| {
-        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
         connection.send_bytes(bytes).expect("it reads");
         connection
     };
@@ -255,7 +255,7 @@ fn many_busy_clients_do_not_hold_up_the_rest_of_the_server() {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
     let connect = || {
-        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
         connection.send(&[["PING"]]).and_then(|()| connection.read()).expect("it answers");
         connection
     };
@@ -295,13 +295,13 @@ fn under_a_low_limit_waiting_clients_leave_descriptors_for_snapshots_and_adminis
     let mut cluster = Cluster::stopped(1);
     cluster.start_after(1, "ulimit -n 48; set -- \"$@\" --max-log 16K");
     cluster.set("x", "5");
-    let mut writer = Connection::open(cluster.address(1)).expect("it listens");
+    let mut writer = Connection::open(&cluster.endpoint(1)).expect("it listens");
     let mut waiting = Vec::new();
     let value = "v".repeat(2000);
     for _ in 0..10 {
         writer.send(&[["SET", "x", &value]]).expect("it reads");
         assert_eq!(writer.read().expect("it answers"), Answer::simple("OK"));
-        waiting.extend((0..40).flat_map(|_| Connection::open(cluster.address(1))));
+        waiting.extend((0..40).flat_map(|_| Connection::open(&cluster.endpoint(1))));
         let (code, said) = cluster.admin("members");
         assert_eq!(code, 0, "{said}");
     }

@@ -12,7 +12,7 @@ use std::net::{Shutdown, TcpStream};
 
 /// A connection that the server has taken for a client's.
 fn connect(cluster: &Cluster, server: usize) -> Connection {
-    let mut connection = Connection::open(cluster.address(server)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(server)).expect("it listens");
     assert_eq!(ask(&mut connection, &["PING"]), Answer::simple("PONG"));
     connection
 }
@@ -28,7 +28,7 @@ fn cluster_with(keys: &[String]) -> Cluster {
     let sets: Vec<_> = keys.iter().map(|key| format!("SET {key} v")).collect();
     for sets in sets.chunks(500) {
         let sets: Vec<_> = sets.iter().map(String::as_str).collect();
-        assert!(!redis::pipeline(cluster.address(1), &sets).iter().any(|it| it.is_error("")));
+        assert!(!redis::pipeline(&cluster.endpoint(1), &sets).iter().any(|it| it.is_error("")));
     }
     cluster
 }
@@ -107,13 +107,13 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
         let heavy = [&["KEYS", "*"][..], &["SCAN", "0", "COUNT", "1000"]];
         let mut last = connect(&cluster, 1);
         let mut gone: Vec<_> = (0..20).map(|_| connect(&cluster, 1)).collect();
+        let mut stream = cluster.endpoint(1).log_in();
         let Some(written_before) = cluster.proc_stat(1, "io", "wchar:") else { return };
         let mut half_closed = while_paused(&cluster, || {
             for (connection, words) in gone.iter_mut().zip(heavy.iter().cycle()) {
                 connection.send(&[words]).expect("it fits into the socket");
             }
             drop(gone);
-            let mut stream = redis::connect(cluster.address(1)).expect("it listens");
             stream.write_all(&redis::encode(&[["KEYS", "*"]])).expect("it fits into the socket");
             stream.shutdown(Shutdown::Write).expect("it is connected");
             stream
@@ -158,7 +158,7 @@ fn a_slow_reader_of_a_long_reply_holds_up_no_large_write() {
     let cluster = Cluster::start(1);
     let value = "v".repeat(1 << 20);
     cluster.set("x", &value);
-    let mut reader = redis::connect(cluster.address(1)).expect("it listens");
+    let mut reader = cluster.endpoint(1).log_in();
     let mget = [vec!["MGET"], vec!["x"; 100]].concat();
     reader.write_all(&redis::encode(&[mget])).expect("it reads");
     reader.read_exact(&mut [0; "*100\r\n".len()]).expect("it answers");
@@ -201,7 +201,7 @@ fn unread_replies_that_need_no_other_server_count_against_the_shared_memory() {
         commands.extend(vec![vec!["CLIENT", "GETNAME"]; 450]);
         let pipeline = redis::encode(&commands);
         let hoard = |_| {
-            let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+            let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
             connection.send_bytes(&pipeline).and_then(|()| connection.read()).expect("it answers");
             connection
         };

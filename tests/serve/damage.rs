@@ -206,7 +206,7 @@ impl Subject {
         command.args(["serve", "1", "--max-log", "2K", "--data"]).arg(self.cluster.data_dir());
         self.cluster.run(1, command);
         let is_refused = wait_for("the server to listen or exit", || {
-            let is_up = redis::ask(self.cluster.address(1), &["PING"]).is_ok();
+            let is_up = redis::ask(&self.cluster.endpoint(1), &["PING"]).is_ok();
             let has_ended = self.cluster.has_ended(1);
             (is_up || has_ended).then_some(has_ended)
         });

@@ -224,7 +224,7 @@ fn a_server_deletes_only_its_own_files_from_its_folder() {
 fn json_has_a_key_that_is_not_text_beside_one_that_looks_like_its_escape() {
     let mut cluster = Cluster::start(1);
     cluster.set("\\xff", "Text");
-    let mut client = Connection::open(cluster.address(1)).expect("it listens");
+    let mut client = Connection::open(&cluster.endpoint(1)).expect("it listens");
     client.send_bytes(b"*3\r\n$3\r\nSET\r\n$1\r\n\xff\r\n$1\r\nA\r\n").expect("it reads");
     assert_eq!(client.read().expect("it answers"), Answer::simple("OK"));
     cluster.stop();

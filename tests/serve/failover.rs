@@ -9,12 +9,12 @@ use crate::support::wait::{wait_for, wait_until};
 use std::process::Command;
 use std::process::{Child, Stdio};
 
-// Both programs take a port, and write the key `k` until their standard input is closed. They keep printing the port of
+// Both programs take a port and the password, and write the key `k` until their standard input is closed. They keep printing the port of
 // the master in their slot map.
 const REDIS_PY: &str = "
 import select, sys
 from redis.cluster import RedisCluster
-client = RedisCluster(host='127.0.0.1', port=int(sys.argv[1]))
+client = RedisCluster(host='127.0.0.1', port=int(sys.argv[1]), password=sys.argv[2])
 while not select.select([sys.stdin], [], [], 0.05)[0]:
     try:
         client.set('k', 'written')
@@ -24,7 +24,8 @@ while not select.select([sys.stdin], [], [], 0.05)[0]:
 ";
 const IOREDIS: &str = "
 const { Cluster } = require('ioredis');
-const client = new Cluster([{ host: '127.0.0.1', port: Number(process.argv[1]) }]);
+const options = { redisOptions: { password: process.argv[2] } };
+const client = new Cluster([{ host: '127.0.0.1', port: Number(process.argv[1]) }], options);
 client.on('error', () => {});
 setInterval(() => client.set('k', 'written').catch(() => {}), 50);
 setInterval(() => console.log(client.slots[0]?.[0].split(':').pop()), 50);
@@ -78,7 +79,12 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
     cluster.write_and_wait_until_applied();
     let leader = cluster.leader();
     let mut command = interpreter_command(interpreter);
-    command.args([option, program, &cluster.address(leader).port().to_string()]);
+    command.args([
+        option,
+        program,
+        &cluster.address(leader).port().to_string(),
+        &cluster.password(),
+    ]);
     let masters = tempfile::NamedTempFile::new().expect("there is room for a file");
     command.stdout(masters.reopen().expect("the file exists"));
     let _client = Client(command.stdin(Stdio::piped()).spawn().expect("the client runs"));
@@ -112,7 +118,8 @@ fn a_server_without_a_leader_names_itself_as_master_but_serves_no_command() {
         cluster.kill(other);
     }
     let address = cluster.address(server);
-    let ask = |words: &[&str]| redis::ask(address, words).expect("the server answers");
+    let ask =
+        |words: &[&str]| redis::ask(&cluster.endpoint(server), words).expect("the server answers");
     wait_until("CLUSTERDOWN", || ask(&["GET", "something"]).is_error("CLUSTERDOWN"));
     let name = format!("{server:040}");
     let port = Answer::Number(address.port().into());

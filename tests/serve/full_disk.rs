@@ -120,7 +120,7 @@ fn a_leader_whose_snapshots_find_the_disk_full_holds_writes_back_and_recovers() 
     let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
     let cluster = cluster.start_with("--max-log 256K");
     cluster.set("first", "1");
-    let connection = Connection::open(cluster.address(1)).expect("it listens");
+    let connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     let fault = disk.forbid_new_files();
     assert_survives_failing_compactions(cluster, connection, || {
         fs::remove_dir_all(fault).expect("it can be deleted");
@@ -134,7 +134,7 @@ fn a_pipeline_that_deletes_one_key_many_times_does_not_take_the_room_of_the_snap
     let cluster = cluster.start_with("--max-log 256K");
     let key = "k".repeat(4000);
     cluster.set(&key, "1");
-    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     disk.forbid_new_files();
     overwrite_until_refused(&mut connection);
 
@@ -154,7 +154,7 @@ fn a_leader_that_cannot_open_a_snapshot_leaves_room_for_it_and_recovers() {
     let Some(_disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
     let cluster = cluster.start_with("--max-log 256K");
     cluster.set("first", "1");
-    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     connection.send(&[["PING"]]).expect("it is sent");
     assert_eq!(connection.read().expect("it answers"), Answer::simple("PONG"));
     let pid = Pid::from_raw(cluster.pid(1).try_into().expect("it is small"));
@@ -207,7 +207,7 @@ fn repeated_deletes_from_a_healthy_leader_do_not_take_the_room_of_a_followers_sn
     cluster.wait_until_all_agree();
 
     let log_bytes_max = cluster.info_number(3, "log_bytes") + 2000;
-    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(cluster.leader())).expect("it listens");
     let deletes = vec![["DEL", key.as_str()]; 200];
     connection.send(&deletes).expect("it is sent");
     for _ in &deletes {
@@ -271,7 +271,7 @@ fn a_store_that_only_grows_is_refused_before_its_log_fills_the_disk() {
     let Some(_disk) = SmallDisk::under(&cluster, 1, "2m") else { return };
     let cluster = cluster.start_with("--max-log 64K");
     let value = "v".repeat(4000);
-    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(cluster.leader())).expect("it listens");
     let refusal = (0..600).find_map(|number| {
         connection.send(&[["SET", &format!("Key {number}"), &value]]).expect("it is sent");
         Some(connection.read().expect("it still runs")).filter(|it| *it != Answer::simple("OK"))

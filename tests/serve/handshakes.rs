@@ -159,7 +159,8 @@ fn a_caller_with_an_older_handshake_gets_no_link_but_may_administer() {
     let mut cluster = handshake_1_cluster();
     let _listener = listen_as_s2(&mut cluster);
     let secret = Secret::of(&cluster);
-    assert_eq!(redis::exchange(cluster.address(1), &hello_in_version_1(secret.checksum)), b"");
+    let stream = redis::connect(cluster.address(1)).expect("it listens");
+    assert_eq!(redis::exchange(stream, &hello_in_version_1(secret.checksum)), b"");
     for checksum in [secret.checksum, secret.safe_checksum] {
         assert!(try_call(&cluster, 2, secret.word, &json!({"link": hello(checksum)})).is_err());
     }

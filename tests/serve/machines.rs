@@ -3,7 +3,7 @@
 use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::namespace::{ELSEWHERE, HERE, in_own_network};
-use crate::support::servers::redis::{self, Answer};
+use crate::support::servers::redis::{self, Answer, Endpoint};
 use crate::support::wait::{TIMEOUT, wait_for, wait_until};
 use rustix::net::{self, AddressFamily, SocketType};
 use std::fs;
@@ -39,7 +39,9 @@ fn servers_find_each_other_although_each_machines_own_name_means_loopback() {
             "listens at db1:7001 (0.0.0.0:7001, all addresses of this machine)",
         );
         wait_until("an acknowledged write", || {
-            let set = |port| redis::ask(address("127.0.1.1", port), &["SET", "x", "5"]).ok();
+            let server =
+                |port| Endpoint { address: address("127.0.1.1", port), ..cluster.endpoint(1) };
+            let set = |port| redis::ask(&server(port), &["SET", "x", "5"]).ok();
             [set(7001), set(7002)].contains(&Some(Answer::simple("OK")))
         });
     });
@@ -61,8 +63,9 @@ fn a_client_from_another_machine_is_denied() {
         let mut cluster = Cluster::stopped(1);
         let server = address(HERE, 7001);
         start_on_machine(&mut cluster, 1, &server.to_string(), "");
+        let endpoint = Endpoint { address: server, ..cluster.endpoint(1) };
         wait_for("an acknowledged write", || {
-            redis::ask(server, &["SET", "x", "5"]).ok().filter(|it| !it.is_error(""))
+            redis::ask(&endpoint, &["SET", "x", "5"]).ok().filter(|it| !it.is_error(""))
         });
 
         let socket =
@@ -75,7 +78,7 @@ fn a_client_from_another_machine_is_denied() {
         let mut reply = String::new();
         BufReader::new(stranger).read_line(&mut reply).expect("it answers");
         assert_eq!(reply, "-DENIED this server accepts clients only from its own machine\r\n");
-        assert_eq!(redis::ask(server, &["GET", "x"]).expect("it answers"), Answer::bulk("5"));
+        assert_eq!(redis::ask(&endpoint, &["GET", "x"]).expect("it answers"), Answer::bulk("5"));
     });
 }
 

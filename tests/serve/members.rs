@@ -106,7 +106,7 @@ fn three_become_five_and_the_founders_may_all_leave() {
     }
     wait_for("a redirection to s4", || {
         cluster.change_members("lead 4");
-        let moved = redis::ask(cluster.address(fifth), &["GET", "x"]).ok()?;
+        let moved = redis::ask(&cluster.endpoint(fifth), &["GET", "x"]).ok()?;
         moved.is_error(&format!("MOVED 16287 {name}")).then_some(())
     });
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));

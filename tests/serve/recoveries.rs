@@ -6,6 +6,7 @@ use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
 use crate::support::wait::wait_until;
 use std::fs;
+use std::os::unix::fs::symlink;
 
 fn manual_section() -> &'static str {
     let page = include_str!("../../assets/manual/servers.md");
@@ -37,6 +38,8 @@ fn restore_as_told(old: &Cluster) -> Cluster {
         commands.find(|words| words.starts_with(verb)).expect("the manual has that command")
     };
     let mut new = Cluster::stopped(3);
+    // The clients of `new` look for the password in its own folder.
+    symlink(old.data_dir().with_file_name("new"), new.data_dir()).expect("a link can be made");
     let (restore, _) = command_line("restore").split_once("--at ").expect("it names addresses");
     let (code, said) = old.run_in_parent_dir(&format!("{restore}--at {}", new.founders_option()));
     assert_eq!(code, 0, "{said}");

@@ -47,7 +47,7 @@ fn strand_leader_with(cluster: &mut Cluster, keys: &[&str]) -> usize {
     wait_for("a stranded leader", || {
         let leader = cluster.leader();
         let others: Vec<_> = cluster.running().into_iter().filter(|it| *it != leader).collect();
-        let mut connection = Connection::open(cluster.address(leader)).expect("it listens");
+        let mut connection = Connection::open(&cluster.endpoint(leader)).expect("it listens");
         for server in &others {
             cluster.kill(*server);
         }

@@ -26,7 +26,7 @@ fn value(version: usize, bytes: usize) -> String {
 
 /// Sends commands to the leader as one pipeline.
 fn pipeline<const N: usize>(cluster: &Cluster, commands: &[[String; N]]) -> Vec<Answer> {
-    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(cluster.leader())).expect("it listens");
     connection.send(commands).expect("it is sent");
     commands.iter().map(|_| connection.read().expect("it answers")).collect()
 }
@@ -131,7 +131,8 @@ fn servers_that_are_killed_during_writes_keep_them_and_keep_running() {
             version += 1;
             cluster.set(&key(version % KEYS), &value(version, MIB));
         }
-        let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it is up");
+        let mut connection =
+            Connection::open(&cluster.endpoint(cluster.leader())).expect("it is up");
         connection.send(&[["SET", "Unanswered", &value(0, 200_000)]]).expect("it is sent");
         assert_all_run(&mut cluster);
         let victims = usize::try_from(rng.range(1..=3)).expect("it is small")..=3;
@@ -152,7 +153,7 @@ fn a_follower_with_entries_of_a_lost_term_catches_up_with_a_log_that_fills_half_
     cluster.wait_until_all_have_met();
     cluster.change_members("lead 1");
     (2..=3).for_each(|server| cluster.kill(server));
-    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let mut connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
     let lost = value(0, MIB - 30_000);
     connection.send(&[["SET", "Lost key", &lost]; 3]).expect("it is sent");
     wait_until("s1 to append", || cluster.info_number(1, "log_bytes") > 2_500_000);
@@ -265,7 +266,7 @@ fn a_pipeline_at_a_leader_without_a_majority_times_out_for_reads_and_writes() {
     cluster.kill(cluster.follower());
     // There are more reads than a server accepts at once.
     let ask = |words: &'static [&'static str]| {
-        let mut connection = Connection::open(cluster.address(leader)).expect("it listens");
+        let mut connection = Connection::open(&cluster.endpoint(leader)).expect("it listens");
         connection.send(&[words; 600]).expect("it is sent");
         connection
     };
@@ -310,13 +311,15 @@ fn writes_that_full_followers_cannot_take_get_unknown_and_the_leader_names_those
     cluster.change_members("lead 1");
 
     // The leader takes only the first few of these into its log. The others must get an answer too.
-    let address = cluster.address(1);
-    let write = move |number| {
-        let mut connection = Connection::open(address).expect("it listens");
+    let write = |mut connection: Connection, number| {
         connection.send(&[["SET", &key(number), &value(0, MIB)]]).expect("it is sent");
         connection.read().expect("it answers")
     };
-    let writers: Vec<_> = (0..7).map(|number| thread::spawn(move || write(number))).collect();
+    let start_writer = |number| {
+        let connection = Connection::open(&cluster.endpoint(1)).expect("it listens");
+        thread::spawn(move || write(connection, number))
+    };
+    let writers: Vec<_> = (0..7).map(start_writer).collect();
     assert!(cluster.wait_for_output(2, "s2 falls behind").contains(KEEP_THE_LOG));
     assert_eq!(cluster.ask(&["GET", "Small key"]), Answer::bulk("kept"));
     for writer in writers {

@@ -2,10 +2,9 @@
 
 use super::history::{Effect, History, Operation, is_linearizable};
 use crate::support::servers::cluster::Cluster;
-use crate::support::servers::redis::{Answer, Connection};
+use crate::support::servers::redis::{Answer, Connection, Endpoint};
 use crate::support::wait::wait_until;
 use granary::rng::{Purpose, SeededRng};
-use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::thread;
 use std::time::Duration;
@@ -41,13 +40,13 @@ impl Workload {
 
     /// Runs clients from before a fault until they have been served again after it, by a server that ran before it.
     pub fn round(&mut self, cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster)) {
-        let addresses: Vec<_> =
-            cluster.running().into_iter().map(|it| cluster.address(it)).collect();
+        let servers: Vec<_> =
+            cluster.running().into_iter().map(|it| cluster.endpoint(it)).collect();
         let is_over = AtomicBool::new(false);
-        let (this, addresses, is_over) = (&*self, &addresses, &is_over);
+        let (this, servers, is_over) = (&*self, &servers, &is_over);
         let history = thread::scope(|scope| {
             let end = SetOnDrop(is_over);
-            let start = |client| scope.spawn(move || this.client(client, addresses, is_over));
+            let start = |client| scope.spawn(move || this.client(client, servers, is_over));
             let clients: Vec<_> = (0..CLIENTS).map(start).collect();
             this.wait_for_replies();
             fault(cluster);
@@ -81,11 +80,11 @@ impl Workload {
     }
 
     /// Tries one server after the other, and stays as long as it is served.
-    fn client(&self, client: u64, addresses: &[SocketAddr], is_over: &AtomicBool) -> History {
+    fn client(&self, client: u64, servers: &[Endpoint], is_over: &AtomicBool) -> History {
         let mut rng = SeededRng::new(client, Purpose::Network, self.rounds.len() as u64, 0);
         let mut history = History::new();
-        for address in addresses.iter().cycle().take_while(|_| !is_over.load(SeqCst)) {
-            if let Ok(mut connection) = Connection::open(*address) {
+        for server in servers.iter().cycle().take_while(|_| !is_over.load(SeqCst)) {
+            if let Ok(mut connection) = Connection::open(server) {
                 let mut done = Vec::new();
                 // Bounded: `round` sets the flag, even if it panics.
                 while !is_over.load(SeqCst) && self.pipeline(&mut connection, &mut rng, &mut done) {

@@ -23,6 +23,8 @@ use std::time::{Duration, Instant};
 const INPUT_BYTES: usize = 16 << 10;
 /// With this much unread output, a client's further requests wait.
 const OUTPUT_BYTES_MAX: usize = 256 << 10;
+/// The same before the password, so that a stranger cannot use up the shared memory.
+const UNAUTHENTICATED_OUTPUT_BYTES_MAX: usize = 1 << 10;
 /// At most this much of a client's output counts against the shared memory limit. A longer reply mostly shares its
 /// values with the store, and must not block other clients while it is sent.
 const OUTPUT_SHARE_MAX: usize = 16 << 20;
@@ -70,8 +72,8 @@ pub struct Client {
     /// The number of its socket's `mio::Token`.
     id: usize,
     phase: Phase,
-    /// Whether the client belongs to the server's user, or has sent the password.
-    is_trusted: bool,
+    /// Whether the client has sent the password.
+    is_authenticated: bool,
     input: Vec<u8>,
     /// Where the next request begins in `input`.
     consumed: usize,
@@ -103,12 +105,12 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn new(socket: Socket, id: usize, is_trusted: bool) -> Self {
+    pub fn new(socket: Socket, id: usize) -> Self {
         Self {
             socket,
             id,
             phase: Phase::Open,
-            is_trusted,
+            is_authenticated: false,
             input: Vec::new(),
             consumed: 0,
             parser: Parser::default(),
@@ -144,6 +146,12 @@ impl Client {
         !self.replies.is_empty()
     }
 
+    fn is_output_full(&self) -> bool {
+        let bytes_max =
+            if self.is_authenticated { OUTPUT_BYTES_MAX } else { UNAUTHENTICATED_OUTPUT_BYTES_MAX };
+        self.output.len() >= bytes_max
+    }
+
     /// Stops accepting requests. `last_reply` is queued after the replies to pending commands, to keep the order.
     pub fn end(&mut self, last_reply: Option<RedisReply>) {
         self.phase = Phase::Ending;
@@ -162,18 +170,22 @@ impl Client {
         }
     }
 
-    /// Reads and starts commands until the client has to wait. Fails if the connection is lost.
+    /// Reads and starts commands until the client has to wait. Fails if the connection is lost, or if the client has
+    /// sent no password and does not read its replies.
     pub fn serve(&mut self, load: &mut SharedLoad, backend: &mut Backend<'_>) -> io::Result<Wait> {
         for _ in 0..STEPS_PER_TURN {
             let needed_bytes = if self.is_ending() {
                 // Drop all input, and read on to see when the client hangs up.
                 self.consumed = self.input.len();
                 1
-            } else if self.output.len() >= OUTPUT_BYTES_MAX {
+            } else if self.is_output_full() {
                 // If the socket is full, keep buffering requests. Otherwise a client that sends a whole pipeline before
                 // reading would deadlock.
                 if self.socket.is_writable {
                     return Ok(Wait::SocketOrAnswer);
+                }
+                if !self.is_authenticated {
+                    return Err(ErrorKind::PermissionDenied.into());
                 }
                 let unconsumed = self.input.len() - self.consumed;
                 unconsumed + 1
@@ -194,7 +206,7 @@ impl Client {
 
     /// Parses the next request, and begins its command.
     fn take_request(&mut self, load: &mut SharedLoad, backend: &mut Backend<'_>) -> NextStep {
-        match self.parser.parse(&self.input[self.consumed..]) {
+        match self.parser.parse(&self.input[self.consumed..], self.is_authenticated) {
             Ok(Parsed::Request(length)) => {
                 // The command borrows from the input buffer, so move the buffer out while `begin` borrows `self`.
                 let input = std::mem::take(&mut self.input);
@@ -242,11 +254,11 @@ impl Client {
                 if !password.accepts(login) {
                     return RedisCommand::Reply(password.wrong_error());
                 }
-                self.is_trusted = true;
+                self.is_authenticated = true;
                 request
             }
-            RedisCommand::Quit => request,
-            _ if self.is_trusted => request,
+            RedisCommand::Ping(_) | RedisCommand::Quit => request,
+            _ if self.is_authenticated => request,
             _ => RedisCommand::Reply(password.missing_error()),
         }
     }
@@ -443,7 +455,7 @@ impl Client {
             RedisCommand::GetName if self.name.is_empty() => RedisReply::Nil,
             RedisCommand::GetName => RedisReply::bulk(&self.name),
             RedisCommand::Id => RedisReply::count(self.id),
-            RedisCommand::Reply(reply) => reply,
+            RedisCommand::Ping(reply) | RedisCommand::Reply(reply) => reply,
         }
     }
 
@@ -494,7 +506,7 @@ impl Client {
     /// Writes replies, and returns whether [`Self::serve`] should be called again. Fails if the connection is lost.
     pub fn flush(&mut self) -> io::Result<bool> {
         // In this state, `serve` has stopped to wait for this flush.
-        let was_full = self.output.len() >= OUTPUT_BYTES_MAX && self.socket.is_writable;
+        let was_full = self.is_output_full() && self.socket.is_writable;
         let has_written = self.output.flush(&mut self.socket)?;
         if has_written {
             self.idle_upkeeps = 0;

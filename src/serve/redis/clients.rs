@@ -322,10 +322,9 @@ impl Clients {
         !self.round.is_empty() || !self.ready.is_empty() || !self.to_flush.is_empty()
     }
 
-    /// Adds a client. Unless it `is_trusted`, it must send the password first.
-    pub fn insert(&mut self, id: usize, socket: Socket, is_trusted: bool) {
+    pub fn insert(&mut self, id: usize, socket: Socket) {
         let connection = Connection {
-            client: Client::new(socket, id, is_trusted),
+            client: Client::new(socket, id),
             counted_bytes: 0,
             is_ready: false,
             is_parked: false,

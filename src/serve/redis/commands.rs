@@ -34,7 +34,9 @@ pub enum RedisCommand<'a> {
     Exec,
     Discard,
     Quit,
-    /// A command that the parser has already answered, such as `PING` or an invalid one.
+    /// A `PING`, with its reply.
+    Ping(RedisReply),
+    /// A command that the parser has already answered, such as `ECHO` or an invalid one.
     Reply(RedisReply),
 }
 
@@ -228,8 +230,8 @@ fn parse_scan_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
 
 fn parse_ping_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
     match args {
-        [] => Ok(RedisCommand::Reply(RedisReply::Status("PONG"))),
-        [text] => Ok(RedisCommand::Reply(RedisReply::bulk(text))),
+        [] => Ok(RedisCommand::Ping(RedisReply::Status("PONG"))),
+        [text] => Ok(RedisCommand::Ping(RedisReply::bulk(text))),
         _ => Err(wrong_arity("ping")),
     }
 }

@@ -1,7 +1,8 @@
-//! The password that a client must send, unless the system says that it belongs to the server's user.
+//! The password that every client must send.
 
 use super::output::RedisReply;
 use crate::serve::disk::files::TempFile;
+use crate::session::saved::saving::shell_word;
 use anyhow::Result;
 use siphasher::sip128::SipHasher24;
 use std::fmt;
@@ -39,6 +40,11 @@ impl Password {
         let mut file = TempFile::beside(&self.path)?;
         file.append(format!("{}\n", self.text).as_bytes())?;
         file.rename_to(&self.path)
+    }
+
+    /// The shell command that gives the password to `redis-cli`, without showing it to other users.
+    pub fn export_command(&self) -> String {
+        format!("export REDISCLI_AUTH=$(cat {})", shell_word(&self.path.to_string_lossy()))
     }
 
     /// Whether a login is right. The password may still have the line ending from its file.

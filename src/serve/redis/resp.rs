@@ -9,6 +9,9 @@ pub const ARGS_MAX: usize = 1 << 16;
 /// Redis' own bounds, beyond which a request is a protocol error.
 const BULK_BYTES_MAX: i64 = 512 << 20;
 const COUNT_MAX: i64 = i32::MAX as i64;
+/// The limits on a request before the password. They are Redis' too, which applies the first to each argument.
+const UNAUTHENTICATED_BYTES_MAX: usize = 16 << 10;
+const UNAUTHENTICATED_ARGS_MAX: usize = 10;
 const LINE_BYTES_MAX: usize = 4096;
 const CRLF: &[u8] = b"\r\n";
 
@@ -40,7 +43,7 @@ impl Parser {
     ///
     /// Unless the result is [`Parsed::Partial`], the caller must drop the reported bytes before the next call. It may
     /// instead keep a complete request, to parse it again later.
-    pub fn parse(&mut self, input: &[u8]) -> Result<Parsed, String> {
+    pub fn parse(&mut self, input: &[u8], is_authenticated: bool) -> Result<Parsed, String> {
         if self.args_left == 0 && self.skipping.is_none() {
             if input.first() != Some(&b'*') {
                 return parse_inline(input);
@@ -51,6 +54,9 @@ impl Parser {
             let count = usize::try_from(count).unwrap_or(0);
             if count == 0 {
                 return Ok(Parsed::Skipped(end));
+            }
+            if !is_authenticated && count > UNAUTHENTICATED_ARGS_MAX {
+                return Err("unauthenticated multibulk length: send AUTH first".to_owned());
             }
             self.offset = end;
             self.args_left = count;
@@ -85,6 +91,9 @@ impl Parser {
             };
             let length = usize::try_from(length).map_err(|_| "invalid bulk length")?;
             let end = start + length + CRLF.len();
+            if !is_authenticated && end > UNAUTHENTICATED_BYTES_MAX {
+                return Err("unauthenticated bulk length: send AUTH first".to_owned());
+            }
             if self.skipping.is_some() || end > REQUEST_BYTES_MAX {
                 self.offset = start;
                 self.skipping = Some(length + CRLF.len());

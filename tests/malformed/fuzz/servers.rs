@@ -53,7 +53,8 @@ fn any_request_is_answered_or_ends_its_connection() {
         if !is_whole {
             choices.mutate(&mut bytes);
         }
-        let replies = redis::exchange(cluster.address(1), &[&bytes[..], b"PING last\r\n"].concat());
+        let replies =
+            redis::exchange(cluster.endpoint(1).log_in(), &[&bytes[..], b"PING last\r\n"].concat());
         let in_transaction = replies.ends_with(b"is carried out\r\n");
         assert!(!is_whole || replies.ends_with(b"last\r\n") || in_transaction);
     });
@@ -114,7 +115,7 @@ impl Peer {
     }
 
     fn assert_that_the_server_runs(&self) {
-        let pong = redis::ask(self.cluster.address(1), &["PING"]).ok();
+        let pong = redis::ask(&self.cluster.endpoint(1), &["PING"]).ok();
         assert_eq!(pong, Some(Answer::simple("PONG")), "{}", self.cluster.output(1));
     }
 }

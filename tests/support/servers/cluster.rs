@@ -1,6 +1,6 @@
 //! Runs a cluster of server processes in a temporary folder.
 
-use super::redis::{self, Answer};
+use super::redis::{self, Answer, Connection, Endpoint};
 use crate::support::environment::{clean_command, temp_folder};
 use crate::support::left_out::left_out;
 use crate::support::loops::LoopGuard;
@@ -204,7 +204,8 @@ impl Cluster {
     #[track_caller]
     pub fn wait_until_it_listens(&self, server: usize) {
         wait_for(&format!("s{server} to listen"), || {
-            redis::ask(self.address(server), &["PING"]).ok()
+            let mut connection = Connection::over(redis::connect(self.address(server)).ok()?);
+            connection.send(&[["PING"]]).and_then(|()| connection.read()).ok()
         });
     }
 
@@ -247,6 +248,15 @@ impl Cluster {
 
     pub fn address(&self, server: usize) -> SocketAddr {
         self.addresses[server - 1]
+    }
+
+    pub fn endpoint(&self, server: usize) -> Endpoint {
+        Endpoint { address: self.address(server), password_file: self.data_dir().join("password") }
+    }
+
+    pub fn password(&self) -> String {
+        let text = fs::read_to_string(self.data_dir().join("password")).expect("it was written");
+        text.trim_end().to_owned()
     }
 
     pub fn data_dir(&self) -> PathBuf {
@@ -346,7 +356,7 @@ impl Cluster {
 
     /// Asks every server once; `None` if none gave a definite answer.
     pub fn ask_once(&self, words: &[&str]) -> Option<Answer> {
-        let answers = self.responsive().filter_map(|it| redis::ask(self.address(it), words).ok());
+        let answers = self.responsive().filter_map(|it| redis::ask(&self.endpoint(it), words).ok());
         let elsewhere = ["MOVED", "CLUSTERDOWN", "UNKNOWN"];
         let mut answers = answers.filter(|answer| match answer {
             Answer::Error(why) => !elsewhere.iter().any(|word| why.starts_with(word)),
@@ -375,7 +385,7 @@ impl Cluster {
     }
 
     fn info_fields<const N: usize>(&self, server: usize, fields: [&str; N]) -> Option<[String; N]> {
-        let Ok(Answer::Bulk(text)) = redis::ask(self.address(server), &["INFO"]) else {
+        let Ok(Answer::Bulk(text)) = redis::ask(&self.endpoint(server), &["INFO"]) else {
             return None;
         };
         let value =
@@ -400,7 +410,7 @@ impl Cluster {
         for lines in (0..writes).map(set).collect::<Vec<_>>().chunks(20) {
             let lines: Vec<_> = lines.iter().map(String::as_str).collect();
             wait_until("the writes to be acknowledged", || {
-                let answers = redis::pipeline(self.address(self.leader()), &lines);
+                let answers = redis::pipeline(&self.endpoint(self.leader()), &lines);
                 answers.iter().all(|it| *it == Answer::simple("OK"))
             });
         }
@@ -430,6 +440,13 @@ impl Cluster {
     pub fn write_and_wait_until_applied(&self) {
         assert_eq!(self.ask(&["SET", "something", "new"]), Answer::simple("OK"));
         self.wait_until_all_agree();
+    }
+
+    #[track_caller]
+    pub fn assert_no_store_differed(&self) {
+        for output in (1..=self.servers.len()).map(|server| self.output(server)) {
+            assert!(!output.contains("different store"), "{output}");
+        }
     }
 
     /// Forgets what the servers have printed so far. They must be stopped.

@@ -3,6 +3,7 @@
 use crate::support::wait::TIMEOUT;
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::path::PathBuf;
 
 /// What a server answered.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,30 +38,66 @@ pub fn connect(address: SocketAddr) -> Result<TcpStream> {
     Ok(stream)
 }
 
-pub struct Connection(BufReader<TcpStream>);
+/// A server, and the file with its password.
+#[derive(Clone, Debug)]
+pub struct Endpoint {
+    pub address: SocketAddr,
+    pub password_file: PathBuf,
+}
+
+impl Endpoint {
+    /// Connects and sends `AUTH`, without waiting for the reply.
+    fn connect(&self) -> Result<TcpStream> {
+        // A server writes the file before it accepts a client, but after it has opened its port.
+        let password = std::fs::read_to_string(&self.password_file)?;
+        let mut stream = connect(self.address)?;
+        stream.set_nodelay(true)?;
+        stream.write_all(&encode(&[["AUTH", password.trim_end()]]))?;
+        Ok(stream)
+    }
+
+    /// Returns a connection whose password has been accepted.
+    pub fn log_in(&self) -> TcpStream {
+        let mut stream = self.connect().expect("the server listens");
+        let mut reply = [0; 5];
+        stream.read_exact(&mut reply).expect("it answers");
+        assert_eq!(&reply, b"+OK\r\n");
+        stream
+    }
+}
+
+pub struct Connection {
+    stream: BufReader<TcpStream>,
+    /// The next reply is that to `AUTH`.
+    awaits_login: bool,
+}
 
 impl Connection {
-    pub fn open(address: SocketAddr) -> Result<Self> {
-        let stream = connect(address)?;
-        stream.set_nodelay(true)?;
-        Ok(Self::over(stream))
+    /// Opens a connection that has sent the password. This also works while the server is paused.
+    pub fn open(server: &Endpoint) -> Result<Self> {
+        Ok(Self { stream: BufReader::new(server.connect()?), awaits_login: true })
     }
 
     pub fn over(stream: TcpStream) -> Self {
-        Self(BufReader::new(stream))
+        Self { stream: BufReader::new(stream), awaits_login: false }
     }
 
     /// Sends commands in one write.
     pub fn send<C: AsRef<[W]>, W: AsRef<str>>(&mut self, commands: &[C]) -> Result<()> {
-        self.0.get_mut().write_all(&encode(commands))
+        self.send_bytes(&encode(commands))
     }
 
     pub fn send_bytes(&mut self, bytes: &[u8]) -> Result<()> {
-        self.0.get_mut().write_all(bytes)
+        self.stream.get_mut().write_all(bytes)
     }
 
+    /// Reads the next reply. The reply to the first `AUTH` is skipped, unless it is an error.
     pub fn read(&mut self) -> Result<Answer> {
-        read(&mut self.0)
+        let answer = read(&mut self.stream)?;
+        if std::mem::take(&mut self.awaits_login) && answer == Answer::simple("OK") {
+            return read(&mut self.stream);
+        }
+        Ok(answer)
     }
 }
 
@@ -76,23 +113,22 @@ pub fn encode<C: AsRef<[W]>, W: AsRef<str>>(commands: &[C]) -> Vec<u8> {
 }
 
 /// Asks a server once.
-pub fn ask(address: SocketAddr, words: &[&str]) -> Result<Answer> {
-    let mut connection = Connection::open(address)?;
+pub fn ask(server: &Endpoint, words: &[&str]) -> Result<Answer> {
+    let mut connection = Connection::open(server)?;
     connection.send(&[words])?;
     connection.read()
 }
 
 /// Sends lines of words as one pipeline, and reads as many replies.
-pub fn pipeline(address: SocketAddr, lines: &[&str]) -> Vec<Answer> {
+pub fn pipeline(server: &Endpoint, lines: &[&str]) -> Vec<Answer> {
     let commands: Vec<Vec<_>> = lines.iter().map(|line| line.split(' ').collect()).collect();
-    let mut connection = Connection::open(address).expect("the server listens");
+    let mut connection = Connection::open(server).expect("the server listens");
     connection.send(&commands).expect("it takes what is sent");
     lines.iter().map(|_| connection.read().expect("it answers")).collect()
 }
 
 /// Sends raw bytes, and returns everything that the server sends until it closes the connection.
-pub fn exchange(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
-    let mut stream = connect(address).expect("the server listens");
+pub fn exchange(mut stream: TcpStream, bytes: &[u8]) -> Vec<u8> {
     stream.write_all(bytes).expect("it takes what is sent");
     let mut back = Vec::new();
     // A server that closes with unread input resets the connection, which also ends the reply.
