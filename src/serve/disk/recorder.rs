@@ -263,10 +263,12 @@ impl Recorder {
     }
 
     fn end_as_emptied(&mut self) {
+        // If the record has not even got its copy, the usual advice to begin a new run would not help.
+        let reason = if self.first_log.is_done() { EMPTIED } else { NO_ROOM_FOR_COPY };
         self.first_log = FirstLogCopy::default();
         self.file = None;
         self.checkpoint.length = 0;
-        self.end(EMPTIED.to_owned());
+        self.end(reason.to_owned());
     }
 
     fn write_frame(&mut self, log_bytes: u64) -> std::io::Result<()> {
