@@ -25,7 +25,7 @@ use crate::raft::snapshot::Snapshot;
 use crate::raft::state::Store;
 use crate::raft::storage::{Recovered, Save};
 use crate::raft::transport::Envelope;
-use crate::sim::explain::wording::processes::ALL_KEYS;
+use crate::sim::cluster::action::Request;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
 use crate::sim::follow::record::{put_read, put_request, read_commands};
@@ -362,13 +362,13 @@ impl Replica {
     pub fn confirm_leadership(&mut self) {
         let request = self.next_request();
         self.host.confirmation = Confirmation::Waiting(request);
-        self.submit_read(request, &ALL_KEYS.into());
+        self.submit_read(request, &Request::WHOLE_STORE.into());
     }
 
     /// Tells the followers the commit index now, instead of with the next heartbeat. A read does that, and its answer is
     /// ignored.
     pub fn announce_commit(&mut self) {
-        self.read(&ALL_KEYS.into());
+        self.read(&Request::WHOLE_STORE.into());
     }
 
     pub fn confirmation(&self) -> Confirmation {

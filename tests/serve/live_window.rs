@@ -132,7 +132,7 @@ fn a_member_that_has_not_started_or_was_removed_is_no_fault_of_the_network() {
     cluster.set("harbour", "Bergen");
     cluster.wait_until_all_agree();
     assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(2));
-    for frame in windows.wait_for("answers the read of *") {
+    for frame in windows.wait_for("answers the read of the whole store") {
         assert_lacks(&frame, &["split", "fault", "differs", "no such key"]);
         // The role and the term, and at most its vote: no timer.
         let row = server_row(&frame, removed);

@@ -363,3 +363,21 @@ fn a_first_log_that_was_not_copied_in_time_is_copied_after_the_next_start() {
     cluster.stop();
     cluster.replay_records(0, &[]);
 }
+
+#[test]
+fn a_read_of_the_whole_store_is_not_taken_for_a_read_of_the_key_star() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("*", "star");
+    assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(1));
+    assert_eq!(cluster.ask(&["GET", "*"]), Answer::bulk("star"));
+    super::backup::back_up(&cluster);
+    cluster.stop();
+    let table = cluster.replay_records(0, &["--requests"]);
+    let reads = table.lines().filter(|row| row.contains(" read ") && !row.contains("refused"));
+    let ends: Vec<_> =
+        reads.map(|row| row.split_whitespace().skip(5).collect::<Vec<_>>().join(" ")).collect();
+    assert_eq!(ends, [r#"ok read """#, r#""star" read "*""#, r#"ok read """#], "{table}");
+    let json = cluster.replay_records(0, &["--requests", "--json"]);
+    assert_eq!(json.matches(r#""found":"star""#).count(), 1, "{json}");
+    assert_eq!(json.matches(r#""answer":"ok","found":null,"verb":"read""#).count(), 2, "{json}");
+}

@@ -4,7 +4,7 @@ use super::cursors::Cursors;
 use super::output::RedisReply;
 use crate::raft::command::KEY_BYTES_MAX;
 use crate::raft::state::Store;
-use crate::sim::explain::wording::processes::ALL_KEYS;
+use crate::sim::cluster::action::Request;
 use std::sync::Arc;
 
 /// One `SCAN` looks at this many keys at most, whatever its `COUNT`.
@@ -46,11 +46,11 @@ impl Query {
         }
     }
 
-    /// Returns the key that represents this read in a replay: its first key, or `*`.
+    /// Returns the key that represents this read in a replay: its first key, or the mark for the whole store.
     pub fn display_key(&self) -> Arc<[u8]> {
         match self.first_key() {
             Some(key) if (1..=KEY_BYTES_MAX).contains(&key.len()) => Arc::clone(key),
-            _ => ALL_KEYS.into(),
+            _ => Request::WHOLE_STORE.into(),
         }
     }
 

@@ -167,7 +167,7 @@ pub enum Request {
     Transfer { to: NodeId },
     /// Read a key from the leader's store, once the leader has confirmed that it still leads. Appends no entry.
     Read {
-        /// 1 to 4096 bytes.
+        /// At most 4096 bytes. The empty key stands for a read of the whole store, which returns no value.
         key: Arc<[u8]>,
     },
     /// Read a key from any node's store, even if it is stale. Appends no entry.
@@ -191,6 +191,13 @@ pub enum Request {
 }
 
 impl Request {
+    /// The key of a [`Self::Read`] of the whole store. No store has this key.
+    pub(crate) const WHOLE_STORE: &[u8] = b"";
+
+    pub(crate) fn reads_whole_store(&self) -> bool {
+        matches!(self, Self::Read { key } if **key == *Self::WHOLE_STORE)
+    }
+
     /// The command that this request appends to the log, if any.
     pub fn as_command(&self) -> Option<Command<'_>> {
         Some(match self {

@@ -165,7 +165,7 @@ fn check_request(request: &Request) -> Result<(), OutOfBounds> {
     if let Request::Together(requests) = request {
         return requests.iter().try_for_each(check_request);
     }
-    let Some(key) = request.key() else {
+    let Some(key) = request.key().filter(|_| !request.reads_whole_store()) else {
         return Ok(());
     };
     check("the length of the key", key.len() as u64, 1..=KEY_BYTES_MAX as u64)?;

@@ -50,7 +50,7 @@ pub enum Item {
     },
     /// Any other input, as a line of text: `granary-tui help formats` lists them.
     Statement(String),
-    /// A client reads this key without going through the log.
+    /// A client reads this key without going through the log. The empty key stands for the whole store.
     Read(Vec<u8>),
 }
 
@@ -157,7 +157,17 @@ pub(crate) fn put_request(bytes: &mut Vec<u8>, commands: &[u8]) {
 
 pub(crate) fn put_read(bytes: &mut Vec<u8>, key: &[u8]) {
     bytes.push(READ);
-    put_sized(&mut Writer::new(bytes), key);
+    put_sized(&mut Writer::new(bytes), swap_star_and_empty(key));
+}
+
+/// Converts the key of a read to its form in a record, or back. A record has `*` for the whole store, so the key `*` is
+/// written as the empty string.
+fn swap_star_and_empty(key: &[u8]) -> &[u8] {
+    match key {
+        b"" => b"*",
+        b"*" => b"",
+        _ => key,
+    }
 }
 
 /// The commands of an [`Item::Request`]: one or more.
@@ -235,7 +245,7 @@ fn read_item(reader: &mut Reader<'_>) -> Result<Item, DecodeError> {
         UP => Item::Up { to: NodeId(read_number(reader)?), life: read_number(reader)? },
         DOWN => Item::Down { to: NodeId(read_number(reader)?) },
         STATEMENT => Item::Statement(read_text(reader)?),
-        READ => Item::Read(read_sized(reader)?.to_vec()),
+        READ => Item::Read(swap_star_and_empty(read_sized(reader)?).to_vec()),
         tag => return Err(error_at(DecodeKind::UnknownTag(tag), offset)),
     })
 }

@@ -43,9 +43,17 @@ fn row(record: &RequestRecord) -> [String; 7] {
         record.asked.to_string(),
         or_dash(outcome.map(|(_, tick)| tick.to_string())),
         or_dash(record.entry.map(|entry| entry.index.to_string())),
-        outcome_text(outcome.map(|(outcome, _)| outcome)),
+        answer_text(record),
         request_text(&record.what),
     ]
+}
+
+fn answer_text(record: &RequestRecord) -> String {
+    match &record.outcome {
+        // `none` would say that a key is missing.
+        Some((Outcome::Seen { .. }, _)) if record.what.reads_whole_store() => "ok".to_owned(),
+        outcome => outcome_text(outcome.as_ref().map(|(outcome, _)| outcome)),
+    }
 }
 
 pub fn request_object(record: &RequestRecord) -> RequestLine {
@@ -63,7 +71,7 @@ pub fn request_object(record: &RequestRecord) -> RequestLine {
         answered: record.outcome.as_ref().map(|(_, tick)| *tick),
         index: record.entry.map(|entry| entry.index),
         term: record.entry.map(|entry| entry.term),
-        answer: if value.is_some() { "value".to_owned() } else { outcome_text(outcome) },
+        answer: if value.is_some() { "value".to_owned() } else { answer_text(record) },
         found: value.map(for_json),
         verb,
         command,

@@ -65,6 +65,7 @@ pub(crate) fn request_with(request: &Request, escape: &dyn Fn(&[u8]) -> String) 
         Request::Numbered { serial: Serial { client, number }, what: inner } => {
             format!("{} from c{client} {number}", request_with(inner, escape))
         }
+        Request::Read { .. } if request.reads_whole_store() => "read the whole store".to_owned(),
         Request::Read { key } => format!("read {}", escape(key)),
         Request::Peek { key } => format!("peek {}", escape(key)),
         Request::Members(MemberChange { what: kind, node }) => {

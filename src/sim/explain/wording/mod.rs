@@ -177,6 +177,11 @@ fn main_clause(
     let is_truncation = |fact: &Fact| matches!(fact, Fact::Node(Event::Truncated { .. }));
     let display = |bytes: &[u8]| names::distinct_in_sentence(run, bytes);
     let clause = match event.fact {
+        Fact::Answered { request, outcome: Outcome::Seen { .. } }
+            if run.request(request).is_some_and(Request::reads_whole_store) =>
+        {
+            Some(format!("answer{} the read of the whole store", wording.s))
+        }
         // There is no brief form, because `answers x=5` would seem to give the answer.
         Fact::Answered { request, ref outcome } => {
             Some(answered_with(&names::request_name(run, request), outcome, &display).what)

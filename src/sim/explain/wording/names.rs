@@ -153,6 +153,9 @@ pub(crate) fn request_as_noun(request: &Request, display: &dyn Fn(&[u8]) -> Stri
     match request {
         Request::Set { key, value } => format!("{}={}", display(key), display(value)),
         Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
+        Request::Read { .. } if request.reads_whole_store() => {
+            "the read of the whole store".to_owned()
+        }
         Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
             format!("the read of {}", display(key))
         }

@@ -2,15 +2,8 @@
 
 use super::Circumstances;
 use crate::raft::node::event::words::Wording;
-use crate::sim::cluster::action::{MessageFilter, Request};
+use crate::sim::cluster::action::MessageFilter;
 use crate::sim::cluster::event::{ClusterEvent, CrashKind, Fact, Loss, Outcome, UnknownReason};
-
-/// The key that a server records for a read that has no single key. The replay's result for it is not the client's.
-pub(crate) const ALL_KEYS: &[u8] = b"*";
-
-pub(crate) fn reads_all_keys(request: &Request) -> bool {
-    matches!(request, Request::Read { key } if **key == *ALL_KEYS)
-}
 
 /// Describes an event of a real server. Returns `None` if the usual wording for simulated servers applies.
 pub(super) fn describe_event(
@@ -39,11 +32,6 @@ pub(super) fn describe_event(
         Fact::Keeping(Some(MessageFilter { link, .. })) => {
             format!("{} connects to {}", link.from?, link.to?)
         }
-        Fact::Answered { request, outcome: Outcome::Seen { .. } }
-            if run.request(request).is_some_and(reads_all_keys) =>
-        {
-            format!("answer{} the read of *", wording.s)
-        }
         _ => return None,
     })
 }
@@ -70,8 +58,8 @@ pub fn because(event: &ClusterEvent) -> Option<&'static str> {
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
         Fact::Paused => "it records nothing, so its process is paused or not running",
         Fact::Resumed => "it records its inputs",
-        Fact::Asked { ref what, .. } if reads_all_keys(what) => {
-            "a record has * for a read of the whole store, such as DBSIZE or a backup"
+        Fact::Asked { ref what, .. } if what.reads_whole_store() => {
+            "it got DBSIZE, KEYS, SCAN or a request for a backup, or must tell its followers what is committed"
         }
         Fact::Answered { outcome: Outcome::Unknown(UnknownReason::Crashed), .. } => {
             "its process ended before it knew the outcome"

@@ -83,7 +83,7 @@ pub(super) const VERBS: &[Verb] = &[
     verb("read", &["read [s1] KEY [as NAME]"],
         "Reads from the leader's store, once it knows that it still leads; with `followerreads`, from any store.",
         "elect s1; settle; submit x=5; settle; read x as seen; settle; expect seen = \"5\"", Form::Action(syntax!(
-            |target: OPTIONAL_TARGET, key: KEY, name: AS_NAME| Instruction::Act {
+            |target: OPTIONAL_TARGET, key: KEY_OR_WHOLE_STORE, name: AS_NAME| Instruction::Act {
                 action: Action::Submit(target, Request::Read { key }),
                 name,
             }))),
@@ -320,6 +320,17 @@ const KEY: Argument<Arc<[u8]>> = Argument {
     write: |key| {
         spaced(value_text_quoted_if(key, |key| node_word(key).is_some() || key == "leader"))
     },
+};
+
+/// A key, or `""` for the whole store.
+const KEY_OR_WHOLE_STORE: Argument<Arc<[u8]>> = Argument {
+    read: |cursor| {
+        if cursor.peek(0).and_then(Token::content).is_some_and(|key| key.text.is_empty()) {
+            return cursor.need_bytes("a key");
+        }
+        need_key(cursor)
+    },
+    write: KEY.write,
 };
 
 /// Takes the server to ask, which defaults to the leader. A word before `=` is always a key, even in `s1=5`.

@@ -17,7 +17,6 @@ use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::clauses::{request_with, what_ended_wait};
 use crate::sim::cluster::event::{Outcome, TransferFailure, UnknownReason};
 use crate::sim::explain::wording::names;
-use crate::sim::explain::wording::processes::reads_all_keys;
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
@@ -233,7 +232,7 @@ fn outcome_text(
         Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
         Outcome::Seen { value, applied, proof } => {
             let value = match value {
-                _ if is_of_processes && reads_all_keys(&record.what) => "answered".to_owned(),
+                _ if record.what.reads_whole_store() => "answered".to_owned(),
                 Some(value) => format!("value {}", display(value)),
                 None => "no such key".to_owned(),
             };
