@@ -1,11 +1,9 @@
 //! Sends administrative requests to a running cluster: to change its members or its leader, to begin new records, or to
 //! get a backup.
 //!
-//! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask. A
-//! signature does not name its receiver, so another user's listener could relay it. Such a listener gets no request.
+//! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask.
 
 use super::advice::{LOST_MAJORITY, amnesia_message};
-use super::disk::files::cannot;
 use super::disk::last_copy::StoppedServers;
 use super::disk::{cluster_file, folder};
 use super::identity::Amnesia;
@@ -14,13 +12,11 @@ use super::peers::admin_call::{
 };
 use super::peers::handshake::{Call, CallReply, ClusterKey, Greeting};
 use super::socket;
-use super::socket_owner::Ends;
+use super::socket_owner::{ClusterOwner, UntrustedListener};
 use crate::raft::ids::{NODES_MAX, NodeId, NodeSet};
 use crate::sim::follow::cluster_file::{ClusterSpec, read_address};
-use anyhow::Context;
-use std::io::{self, ErrorKind};
+use std::io::ErrorKind;
 use std::net::TcpStream;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -48,8 +44,7 @@ pub enum AdminError {
 pub struct Admin {
     data_dir: PathBuf,
     pub(super) cluster: ClusterSpec,
-    /// The user id that owns the file `cluster`.
-    owner: u32,
+    owner: ClusterOwner,
     /// Where servers may listen, the most promising first.
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.
@@ -65,8 +60,6 @@ impl Admin {
     /// cluster's first members), and any server that they name.
     pub fn open(data: &Path) -> Result<Self, AdminError> {
         let cluster = cluster_file::require(data).map_err(to_refusal)?;
-        let path = data.join("cluster");
-        let metadata = path.metadata().with_context(cannot("read", &path)).map_err(to_refusal)?;
         let mut addresses = Vec::new();
         for id in folder::local_servers(data) {
             match cluster.addresses.get(id.slot()) {
@@ -78,7 +71,7 @@ impl Admin {
         let mut admin = Self {
             data_dir: data.to_owned(),
             cluster,
-            owner: metadata.uid(),
+            owner: ClusterOwner::of(data).map_err(to_refusal)?,
             contacts: Vec::new(),
             foreign_address: None,
             distrust: None,
@@ -362,8 +355,12 @@ impl Admin {
             // The server first reads its whole log and snapshot.
             socket::set_timeout(&stream, NEW_RUN_TIMEOUT).map_err(not_sent)?;
         }
-        // The listener's socket has an owner only now that the connection is accepted.
-        self.check_listener(&stream, address).map_err(not_sent)?;
+        if let Err(error) = self.owner.check_listener(&stream, address) {
+            if let Ok(UntrustedListener(reason)) = error.downcast() {
+                self.distrust = Some(reason);
+            }
+            return Err(Unanswered { may_have_arrived: false });
+        }
         let reply =
             greeting.call(&mut stream, ClusterKey::of(&self.cluster), &Call::Admin(request));
         let CallReply::Admin(answer) = reply.map_err(|_| Unanswered { may_have_arrived: true })?
@@ -379,31 +376,6 @@ impl Admin {
             self.add_contact(&member.address);
         }
         Ok((stream, answer))
-    }
-
-    /// Fails if the other end of an accepted connection is on this machine, and is not known to belong to the owner of the
-    /// file `cluster`. On a system that cannot tell who owns a socket, every listener is trusted.
-    fn check_listener(&mut self, stream: &TcpStream, address: &str) -> io::Result<()> {
-        let ends = Ends::of(stream)?;
-        if !ends.is_local() {
-            return Ok(());
-        }
-        let can_tell = ends.local_owner().is_some();
-        let user = match ends.remote_owner() {
-            Some(user) if user == self.owner => return Ok(()),
-            Some(user) => format!("user {user}"),
-            // A server that has hung up has no owner either.
-            None if has_hung_up(stream)? => return Err(ErrorKind::ConnectionReset.into()),
-            None if !can_tell => return Ok(()),
-            None => "an unknown user".to_owned(),
-        };
-        self.distrust = Some(format!(
-            "the program at {address} belongs to {user}, but {} belongs to user {}. No request was sent, because that \
-             program could relay it. If it is one of your servers, run it as the owner of that file",
-            self.data_dir.join("cluster").display(),
-            self.owner
-        ));
-        Err(ErrorKind::PermissionDenied.into())
     }
 
     fn add_contact(&mut self, address: &str) {
@@ -438,14 +410,6 @@ struct MembersReport {
 /// A request that got no usable reply. If it may have arrived, the server may have acted on it.
 struct Unanswered {
     may_have_arrived: bool,
-}
-
-/// Whether the listener has closed or reset a connection on which it has nothing to send.
-fn has_hung_up(stream: &TcpStream) -> io::Result<bool> {
-    stream.set_nonblocking(true)?;
-    let is_silent = stream.peek(&mut [0]).is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
-    stream.set_nonblocking(false)?;
-    Ok(!is_silent)
 }
 
 /// Refuses to add a server at another member's address, however it is spelled. The leader only compares spellings,

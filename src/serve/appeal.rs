@@ -15,6 +15,7 @@ use super::disk::server_file::ServerFile;
 use super::identity::{Amnesia, Credentials, Watermark};
 use super::peers::dialer::Dialer;
 use super::peers::handshake::{Call, CallRefusal, CallReply, ClusterKey, Hello};
+use super::socket_owner::ClusterOwner;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::addresses::Addresses;
 use crate::raft::storage::Recovered;
@@ -43,6 +44,7 @@ pub fn ask_refusing_peers(
     let Some(amnesia) = file.refused else { return Ok(Vec::new()) };
     let id = NodeId(file.server);
     let key = ClusterKey::of(cluster);
+    let owner = ClusterOwner::of(data_dir)?;
     let credentials = credentials(file, inspection.recovered());
     let hello = Hello {
         from: id.0,
@@ -51,13 +53,20 @@ pub fn ask_refusing_peers(
         credentials,
         address: address.to_owned(),
         run: file.run,
+        compares_stores: true,
     };
     let mut silent_peers = peers_to_ask(file, inspection.recovered(), cluster);
     let mut reasons = Vec::new();
     let deadline = Instant::now() + TIMEOUT;
     loop {
         for (peer, address) in silent_peers.clone() {
-            let dialer = Dialer { address, key, connect_timeout: TIMEOUT, timeout: TIMEOUT };
+            let dialer = Dialer {
+                address,
+                key,
+                owner: owner.clone(),
+                connect_timeout: TIMEOUT,
+                timeout: TIMEOUT,
+            };
             let call = Call::Link(Hello { to: peer.0, ..hello.clone() });
             match dialer.call(&call).map(|(_, reply)| reply) {
                 // `LaterRun` also means acceptance: a peer checks the run number only after the folder has passed.

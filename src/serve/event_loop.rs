@@ -134,12 +134,11 @@ impl EventLoop {
         let poll = Poll::new()?;
         let (mailbox, mail) = Mailbox::new(Waker::new(poll.registry(), listener::WAKER)?);
         let links = Links::new(
-            &env.cluster,
+            &env,
             address,
             &folder,
             poll.registry().try_clone()?,
             mailbox.wrapping(Mail::Peer),
-            env.notifier.clone(),
         );
         let descriptors = Descriptors::for_cluster(replica.node().members().all().len());
         let listener = Listener::new(

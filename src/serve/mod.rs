@@ -69,17 +69,20 @@ pub use peers::admin_call::{Member, MemberList};
 pub use recording::{Checked, Recording};
 
 use crate::raft::ids::NodeId;
+use crate::raft::node::event::words::count;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use advice::{NEW_CLUSTER, removed_message, with_system_advice};
 use anyhow::{Result, anyhow, bail, ensure};
 use disk::cluster_file;
 use disk::folder::{self, Folder};
 use disk::inspection::Inspection;
+use disk::server_file::ServerFile;
 use disk::space::advice_if_log_fills_disk;
 use event_loop::{EventLoop, Mail};
 use mailbox::Mailbox;
 use redis::password::Password;
 use replica::{Environment, Replica};
+use socket_owner::ClusterOwner;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -184,7 +187,8 @@ impl ServerProcess {
     fn open(options: &Options, notifier: Notifier) -> Result<Self> {
         let id = options.server;
         let data_dir = std::path::absolute(&options.data).unwrap_or_else(|_| options.data.clone());
-        let cluster = open_cluster(&data_dir, options)?;
+        let cluster = open_cluster(&data_dir, options, &notifier)?;
+        let owner = ClusterOwner::of(&data_dir)?;
 
         let inspection = Inspection::of(&data_dir, id, &cluster, options.moved)?;
         let address = address_of(&inspection, &data_dir, &cluster, options)?;
@@ -232,7 +236,7 @@ impl ServerProcess {
             Err(error) => notifier
                 .warn(format!("{id} starts, but could not save the clients' password: {error:#}")),
         }
-        let env = Environment { cluster, record_bytes: options.record_bytes, notifier };
+        let env = Environment { cluster, owner, record_bytes: options.record_bytes, notifier };
         let replica = Replica::start(files, &mut folder, &env)?;
         EventLoop::new(socket, &address, folder, replica, env, password, options).map(Self)
     }
@@ -281,7 +285,7 @@ impl fmt::Debug for Notifier {
 
 /// Reads the file `cluster`, or creates it. The file is created only if the port is free, so that the user can retry
 /// with a different port.
-fn open_cluster(data_dir: &Path, options: &Options) -> Result<ClusterSpec> {
+fn open_cluster(data_dir: &Path, options: &Options, notifier: &Notifier) -> Result<ClusterSpec> {
     const RESTORE_CLUSTER: &str = "Put the file back as it was, or copy it from another server. If no copy is left, \
         `granary-tui backup --from` recovers the store from the servers' folders";
     // The folders are checked before the file is read: another founder may be starting at this moment, and it writes
@@ -306,7 +310,19 @@ fn open_cluster(data_dir: &Path, options: &Options) -> Result<ClusterSpec> {
         }
         // This only tries the port: the listener is dropped at once.
         listen(id, &cluster.addresses[id.slot()], &cluster)?;
+        if cluster.setup.nodes == 1 {
+            // Once `cluster` exists, the only founder does not start without its folder.
+            folder::create_unused(data_dir, id)?;
+        }
         cluster_file::create(data_dir, &cluster)?;
+        if cluster_file::require(data_dir)?.secret == cluster.secret {
+            notifier.info(format!(
+                "{id} creates a new cluster of {} with an empty store, because {} had no file `cluster`. If you meant an \
+                 existing cluster, stop {id}, and check --data and that its disk is mounted.",
+                count(cluster.setup.nodes, "server", "servers"),
+                data_dir.display()
+            ));
+        }
     }
     let cluster = cluster_file::require(data_dir)?;
     cluster_file::check(data_dir, &cluster, options)?;
@@ -315,7 +331,8 @@ fn open_cluster(data_dir: &Path, options: &Options) -> Result<ClusterSpec> {
 
 fn has_run(data_dir: &Path, id: NodeId) -> bool {
     let folder = data_dir.join(id.to_string());
-    folder.join("server").exists() || folder.join("log").exists()
+    let is_unused = ServerFile::peek(&folder).is_some_and(|server| server.is_unused());
+    (folder.join("server").exists() && !is_unused) || folder.join("log").exists()
 }
 
 /// Returns this server's address. A founder's is in the file `cluster`; an added server asks the cluster at its first

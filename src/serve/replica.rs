@@ -11,6 +11,7 @@ use super::disk::recorder::{NewLife, Recorder};
 use super::disk::space::DiskSpace;
 use super::identity::Watermark;
 use super::mailbox::in_background;
+use super::socket_owner::ClusterOwner;
 use super::{Notifier, now_ms};
 use crate::raft::command::Command;
 use crate::raft::ids::{NodeId, NodeSet};
@@ -141,6 +142,7 @@ impl Host for ProcessHost {
 #[derive(Debug)]
 pub struct Environment {
     pub cluster: ClusterSpec,
+    pub owner: ClusterOwner,
     pub record_bytes: u64,
     pub notifier: Notifier,
 }

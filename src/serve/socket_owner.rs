@@ -1,7 +1,72 @@
-//! Asks the system which user owns the other end of a local TCP connection. Only Linux can tell.
+//! Checks which user owns a listener on this machine. Only Linux can tell.
+//!
+//! A signed call does not prove which connection it was meant for, so another user's listener could relay it to a server,
+//! and then take over the connection. Such a listener gets no call.
 
-use std::io;
+use super::disk::files::cannot;
+use anyhow::{Context, Result};
+use std::io::{self, ErrorKind};
 use std::net::{SocketAddr, TcpStream};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::Arc;
+use thiserror::Error;
+
+/// The user who owns the file `cluster`, and so must own every server on this machine.
+#[derive(Clone, Debug)]
+pub struct ClusterOwner {
+    user: u32,
+    file: Arc<Path>,
+}
+
+/// The error for a listener that belongs to another user.
+#[derive(Debug, Error)]
+#[error("{0}")]
+pub struct UntrustedListener(pub String);
+
+impl ClusterOwner {
+    pub fn of(data_dir: &Path) -> Result<Self> {
+        let file = data_dir.join("cluster");
+        let metadata = file.metadata().with_context(cannot("read", &file))?;
+        Ok(Self { user: metadata.uid(), file: file.into() })
+    }
+
+    /// Fails with [`UntrustedListener`] if the other end is on this machine, and is not known to belong to this user. On a
+    /// system that cannot tell, every listener is trusted. The listener must have accepted the connection, because its
+    /// socket has no owner before that.
+    pub fn check_listener(&self, stream: &TcpStream, address: &str) -> Result<()> {
+        let ends = Ends { local: stream.local_addr()?, remote: stream.peer_addr()? };
+        if !ends.is_local() {
+            return Ok(());
+        }
+        let can_tell = ends.local_owner().is_some();
+        let user = match ends.remote_owner() {
+            Some(user) if user == self.user => return Ok(()),
+            Some(user) => format!("user {user}"),
+            // A server that has hung up has no owner either.
+            None if has_hung_up(stream)? => {
+                return Err(io::Error::from(ErrorKind::ConnectionReset).into());
+            }
+            None if !can_tell => return Ok(()),
+            None => "an unknown user".to_owned(),
+        };
+        let reason = format!(
+            "the program at {address} belongs to {user}, but {} belongs to user {}. No request was sent, because that \
+             program could relay it. If it is one of your servers or tunnels, run it as the owner of that file",
+            self.file.display(),
+            self.user
+        );
+        Err(UntrustedListener(reason).into())
+    }
+}
+
+/// Whether the listener has closed or reset a connection on which it has nothing to send.
+fn has_hung_up(stream: &TcpStream) -> io::Result<bool> {
+    stream.set_nonblocking(true)?;
+    let is_silent = stream.peek(&mut [0]).is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
+    stream.set_nonblocking(false)?;
+    Ok(!is_silent)
+}
 
 /// The two ends of a connection, as one of its sockets sees them.
 #[derive(Clone, Copy, Debug)]
@@ -11,10 +76,6 @@ pub struct Ends {
 }
 
 impl Ends {
-    pub fn of(stream: &TcpStream) -> io::Result<Self> {
-        Ok(Self { local: stream.local_addr()?, remote: stream.peer_addr()? })
-    }
-
     /// Whether both ends are on this machine. A call to one of this machine's addresses also comes from that address.
     pub fn is_local(self) -> bool {
         let remote_ip = self.remote.ip().to_canonical();
@@ -27,7 +88,7 @@ impl Ends {
         not(target_os = "linux"),
         expect(clippy::unused_self, reason = "only Linux can tell")
     )]
-    pub fn local_owner(self) -> Option<u32> {
+    fn local_owner(self) -> Option<u32> {
         #[cfg(target_os = "linux")]
         return sock_diag::owner(self);
         #[cfg(not(target_os = "linux"))]
@@ -35,7 +96,7 @@ impl Ends {
     }
 
     /// Like [`Self::local_owner`], for the socket at the other end.
-    pub fn remote_owner(self) -> Option<u32> {
+    fn remote_owner(self) -> Option<u32> {
         Self { local: self.remote, remote: self.local }.local_owner()
     }
 }

@@ -3,6 +3,7 @@
 use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
+use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
 use crate::support::wait::wait_for;
 use std::fs;
@@ -85,14 +86,11 @@ fn the_file_cluster_may_be_saved_by_any_editor() {
 #[test]
 fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_gets_a_warning() {
     let mut cluster = Cluster::stopped(1);
-    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
-    let port = cluster.address(1).port();
-    let text =
-        format!("word 1\ntick 20\ns1 localhost:{port}\n\ncluster 1\nbreak vote-survives-crash\n");
-    fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
-    let mut command = clean_command(PROGRAM);
-    command.args(["serve", "1", "--data"]).arg(cluster.data_dir());
-    cluster.run(1, command);
+    let serve = format!("serve 1 --tick 20 --at localhost:{}", cluster.address(1).port());
+    cluster.run(1, cluster.command_in_parent_dir(&serve));
+    cluster.stop();
+    edit(&cluster.data_dir().join("cluster"), |text| text.extend(b"break vote-survives-crash\n"));
+    cluster.run(1, cluster.command_in_parent_dir(&serve));
     cluster.wait_for_output(1, "s1 runs without the rule vote-survives-crash");
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
 }

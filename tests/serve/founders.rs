@@ -1,7 +1,12 @@
-//! A founder with a new folder takes no part in Raft until every other founder has accepted it.
+//! A founder with a new folder takes no part in Raft until every other founder has accepted it. The only founder has nobody
+//! to ask, so it gets a new folder only when it creates the cluster.
 
 use super::backup::{restored, small_backup};
+use crate::support::environment::{PROGRAM, clean_command};
+use crate::support::left_out::left_out;
+use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::Cluster;
+use crate::support::servers::folder_copy::FolderCopy;
 use crate::support::servers::redis::{self, Answer};
 use crate::support::wait::wait_until;
 use std::fs;
@@ -17,7 +22,7 @@ fn assert_waiting(cluster: &Cluster, servers: &[usize], absent: usize) {
         cluster.wait_for_output(server, &format!("cannot reach s{absent}"));
         for command in [&["SET", "colour", "green"][..], &["GET", "colour"]] {
             wait_until("CLUSTERDOWN to name the founder", || {
-                let answer = redis::ask(cluster.address(server), command).expect("it answers");
+                let answer = redis::ask(&cluster.endpoint(server), command).expect("it answers");
                 assert!(answer.is_error("CLUSTERDOWN"), "{answer:?}");
                 format!("{answer:?}").contains(&wait)
             });
@@ -121,4 +126,68 @@ fn an_added_voter_with_an_emptied_folder_is_refused_before_it_takes_part() {
     fs::remove_dir_all(cluster.folder(added)).expect("it exists");
     cluster.assert_refused(added, "has lost its folder");
     assert!(!cluster.folder(added).exists());
+}
+
+#[test]
+fn the_only_founder_does_not_start_without_its_folder() {
+    for added_servers in [0, 2] {
+        let mut cluster = Cluster::start(1);
+        for _ in 0..added_servers {
+            cluster.add();
+        }
+        cluster.set("colour", "blue");
+        cluster.stop();
+        let unmounted = cluster.data_dir().with_file_name("unmounted");
+        fs::rename(cluster.folder(1), &unmounted).expect("it exists");
+        let before = FolderCopy::of(&cluster.data_dir());
+        cluster.assert_refused(1, "s1 has lost its folder");
+        fs::create_dir_all(cluster.folder(1).join("lost+found")).expect("it can be made");
+        cluster.assert_refused(1, "mount its disk");
+        let (code, said) = cluster.run_in_parent_dir("serve 1 --moved");
+        assert!(code == 2 && said.contains("s1 has lost its folder"), "{said}");
+        before.assert_unchanged(&cluster.data_dir());
+
+        fs::remove_dir_all(cluster.folder(1)).expect("it exists");
+        fs::rename(&unmounted, cluster.folder(1)).expect("it exists");
+        (1..=1 + added_servers).for_each(|server| cluster.start_server(server));
+        assert_eq!(cluster.ask(&["GET", "colour"]), Answer::bulk("blue"));
+    }
+}
+
+#[test]
+fn the_only_founders_first_start_may_be_killed_at_any_sync() {
+    if clean_command("strace").arg("-V").output_or_timeout().is_err() {
+        return left_out("strace");
+    }
+    // Returns whether the start got as far as this call.
+    let kill_at = |call: &str, count: u32| {
+        let mut cluster = Cluster::stopped(1);
+        let mut command = clean_command("strace");
+        let injection = format!("inject={call}:signal=KILL:when={count}");
+        command.args(["-D", "-o", "/dev/null", "-e", &injection, PROGRAM]);
+        command.args(cluster.command(1).get_args());
+        cluster.run(1, command);
+        wait_until("s1 to end or lead", || {
+            cluster.has_ended(1) || cluster.output(1).contains("s1 leads")
+        });
+        let was_killed = !cluster.output(1).contains("s1 leads");
+        cluster.kill(1);
+        cluster.start_server(1);
+        cluster.set("colour", "blue");
+        was_killed
+    };
+    for call in ["fsync", "fdatasync"] {
+        let kills = (1..20).take_while(|count| kill_at(call, *count)).count();
+        assert!(kills >= 3, "{call}: {kills}");
+    }
+}
+
+#[test]
+fn only_the_start_that_creates_a_cluster_says_so() {
+    const CREATION: &str = "creates a new cluster of 3 servers with an empty store";
+    let mut cluster = Cluster::start(3);
+    cluster.stop();
+    cluster = cluster.start_with("");
+    let outputs: String = (1..=3).map(|server| cluster.output(server)).collect();
+    assert_eq!(outputs.matches(CREATION).count(), 1, "{outputs}");
 }

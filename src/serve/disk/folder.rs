@@ -333,6 +333,13 @@ fn remove_earlier_snapshots(log: &Path, current_base: Index) -> Result<()> {
     Ok(())
 }
 
+/// Creates a folder with only an identity, as proof that its server has not run yet.
+pub fn create_unused(data_dir: &Path, id: NodeId) -> Result<()> {
+    let folder = data_dir.join(id.to_string());
+    files::create_directory(&folder)?;
+    files::create_once(&folder.join("server"), &ServerFile::new(id).encode())
+}
+
 /// The servers that have a folder beside the file `cluster`.
 pub fn local_servers(data_dir: &Path) -> impl Iterator<Item = NodeId> {
     (1..=NODES_MAX).map(NodeId).filter(|id| data_dir.join(id.to_string()).is_dir())

@@ -77,6 +77,7 @@ impl Inspection {
         if let Lock::Busy = lock {
             return Err(already_running_error(id, &path));
         }
+        check_only_founder_has_folder(&path, id, cluster)?;
         let mut server = read_server_file(&path, id, moved)?;
         let old_addresses = pin_cluster(&mut server, cluster, &path)?;
         let contents = read_log(&path, &server, cluster)?;
@@ -194,6 +195,22 @@ fn recovery_advice(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
 /// Turns a read error into a [`WrongFile`], unless it is a permission error.
 fn to_wrong_file(error: Error) -> Error {
     if files::is_forbidden(&error) { error } else { WrongFile(format!("{error:#}")).into() }
+}
+
+/// Fails if the only founder has an empty folder. It would be a majority by itself, so no peer could stop it from
+/// acknowledging writes.
+fn check_only_founder_has_folder(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> Result<()> {
+    let is_only_founder = cluster.setup.nodes == 1 && id == NodeId(1) && cluster.restored.is_none();
+    ensure!(
+        !is_only_founder
+            || files::length(&folder.join("server"))?.is_some()
+            || has_been_used(folder)?,
+        "{id} has lost its folder: {} is missing or empty, but the file `cluster` beside it shows that {id} founded a cluster. \
+         Nothing was changed. Put the folder back, or mount its disk. If it is lost and the cluster has other servers, \
+         {REPLACE_SERVER}. If it has none, restore a backup, or start an empty cluster with a new --data",
+        folder.display()
+    );
+    Ok(())
 }
 
 /// Reads the file `server`; a new folder gets a new identity.

@@ -2,7 +2,8 @@
 
 use super::handshake::{Call, CallReply, ClusterKey, Greeting};
 use crate::serve::socket;
-use std::io;
+use crate::serve::socket_owner::ClusterOwner;
+use anyhow::Result;
 use std::net::TcpStream;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,15 +12,18 @@ use std::time::Duration;
 pub struct Dialer {
     pub address: Arc<str>,
     pub key: ClusterKey,
+    pub owner: ClusterOwner,
     pub connect_timeout: Duration,
     /// How long a read or a write may take.
     pub timeout: Duration,
 }
 
 impl Dialer {
-    pub fn call(&self, call: &Call) -> io::Result<(TcpStream, CallReply)> {
+    pub fn call(&self, call: &Call) -> Result<(TcpStream, CallReply)> {
         let mut stream = socket::connect(&self.address, self.connect_timeout, self.timeout)?;
-        let reply = Greeting::exchange(&mut stream)?.call(&mut stream, self.key, call)?;
+        let greeting = Greeting::exchange(&mut stream)?;
+        self.owner.check_listener(&stream, &self.address)?;
+        let reply = greeting.call(&mut stream, self.key, call)?;
         Ok((stream, reply))
     }
 }

@@ -51,6 +51,9 @@ pub struct Hello {
     pub address: String,
     /// The number of the sender's current recording, which `granary-tui new-run` increments.
     pub run: u64,
+    /// False for the releases that hang up on [`AdminRequest::StoreHash`].
+    #[serde(default)]
+    pub compares_stores: bool,
 }
 
 /// What a connection is for.

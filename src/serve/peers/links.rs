@@ -21,12 +21,12 @@ use crate::raft::transport::{Envelope, Message};
 use crate::serve::advice::LOST_MAJORITY;
 use crate::serve::disk::folder::Folder;
 use crate::serve::mailbox::Mailbox;
-use crate::serve::replica::Replica;
+use crate::serve::replica::{Environment, Replica};
+use crate::serve::socket_owner::{ClusterOwner, UntrustedListener};
 use crate::serve::{Notifier, UPKEEP_PERIOD};
 use crate::sim::follow::Arrival;
-use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
-use anyhow::Result;
+use anyhow::{Error, Result};
 use mio::event::Event;
 use mio::{Registry, Token};
 use std::cmp::Reverse;
@@ -57,6 +57,7 @@ pub struct Links {
     /// The template for this server's hellos; `to` is set for each call.
     own_hello: Hello,
     key: ClusterKey,
+    owner: ClusterOwner,
     /// How long a connection may be silent.
     timeout: Duration,
     /// The number of calls to [`Self::upkeep`], used to schedule keepalives.
@@ -74,6 +75,8 @@ pub struct Links {
 struct Peer {
     outbound: Option<Outbound>,
     inbound: Option<Inbound>,
+    /// From the hello on the latest outbound connection.
+    compares_stores: bool,
     is_dialing: bool,
     dial_after: Option<Instant>,
     /// The number of messages sent to this peer since this server started, including dropped ones.
@@ -132,13 +135,13 @@ fn token(peer: NodeId, direction: Direction) -> Token {
 
 impl Links {
     pub fn new(
-        cluster: &ClusterSpec,
+        env: &Environment,
         address: &str,
         folder: &Folder,
         registry: Registry,
         mailbox: Mailbox<PeerMail>,
-        notifier: Notifier,
     ) -> Self {
+        let Environment { cluster, owner, notifier, .. } = env;
         let election_timeout_ms =
             cluster.tick_ms.saturating_mul(cluster.setup.node.election_ticks_min());
         let key = ClusterKey::of(cluster);
@@ -149,6 +152,7 @@ impl Links {
             credentials: folder.credentials().clone(),
             address: address.to_owned(),
             run: folder.run(),
+            compares_stores: true,
         };
         Self {
             directory: Directory::default(),
@@ -156,13 +160,14 @@ impl Links {
             peers: BTreeMap::new(),
             own_hello,
             key,
+            owner: owner.clone(),
             timeout: Duration::from_millis(election_timeout_ms).max(TIMEOUT_MIN),
             upkeeps: 0,
             needed_followers: NodeSet::EMPTY,
             receiving: TransferGuard::default(),
             registry,
             mailbox,
-            notifier,
+            notifier: notifier.clone(),
         }
     }
 
@@ -195,6 +200,11 @@ impl Links {
     /// The peers to which there is an outbound connection.
     pub fn reachable(&self) -> NodeSet {
         self.peers_where(|peer| peer.outbound.is_some())
+    }
+
+    /// The peers that are reachable, and whose release answers a request for the hash of its store.
+    pub fn comparable(&self) -> NodeSet {
+        self.peers_where(|peer| peer.outbound.is_some() && peer.compares_stores)
     }
 
     /// This server, and the peers that it has any connection with.
@@ -324,6 +334,8 @@ impl Links {
     fn send_snapshot(&mut self, to: NodeId, offer: SnapshotOffer, snapshot: Arc<Snapshot>) -> bool {
         let call = Call::Snapshot(self.hello(to), offer);
         let timeout = self.transfer_timeout();
+        let Some(dialer) = self.dialer(to) else { return false };
+        let dialer = Dialer { connect_timeout: timeout, timeout, ..dialer };
         let number = offer.number;
         let peer = self.peers.entry(to).or_default();
         // Two offers of the same snapshot differ only in their message number.
@@ -332,8 +344,6 @@ impl Links {
         {
             return false;
         }
-        let Some(address) = self.directory.address(to).cloned() else { return false };
-        let dialer = Dialer { address, key: self.key, connect_timeout: timeout, timeout };
         let guard = TransferGuard::default();
         let watch = guard.watch();
         peer.sending = Some((offer, guard));
@@ -404,24 +414,29 @@ impl Links {
         }
     }
 
+    /// Returns `None` if the server's address is unknown.
+    pub fn dialer(&self, id: NodeId) -> Option<Dialer> {
+        Some(Dialer {
+            address: Arc::clone(self.directory.address(id)?),
+            key: self.key,
+            owner: self.owner.clone(),
+            connect_timeout: (self.timeout / 3).max(CONNECT_TIMEOUT_MIN),
+            timeout: self.timeout,
+        })
+    }
+
     fn dial(&mut self, id: NodeId) {
+        let Some(dialer) = self.dialer(id) else { return };
         let is_self = id == self.id();
         let peer = self.peers.entry(id).or_default();
         if is_self || peer.is_dialing || peer.outbound.is_some() {
             return;
         }
-        let Some(address) = self.directory.address(id).cloned() else { return };
         peer.is_dialing = true;
         let hello = self.hello(id);
         let life = self.own_hello.credentials.life;
-        let dialer = Dialer {
-            address,
-            key: self.key,
-            connect_timeout: (self.timeout / 3).max(CONNECT_TIMEOUT_MIN),
-            timeout: self.timeout,
-        };
         self.mailbox.spawn(
-            move || Ok(dialer.call(&Call::Link(hello))?),
+            move || dialer.call(&Call::Link(hello)),
             move |answer| PeerMail::Dialed { peer: id, life, answer },
         );
     }
@@ -434,6 +449,11 @@ impl Links {
         node: &RaftNode,
     ) {
         let own_id = self.id();
+        if let Some(UntrustedListener(reason)) = answer.as_ref().err().and_then(Error::downcast_ref)
+        {
+            self.warn_about(id, format!("is out of reach: {reason}"));
+            return;
+        }
         let members = node.members();
         // A cluster that has not started has no store to recover.
         let lacks_majority = !self.founding.is_waiting()

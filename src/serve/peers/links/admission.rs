@@ -80,7 +80,9 @@ impl Links {
         // treats them as lost.
         self.enqueue(replica, Instant::now());
         replica.recorder.push(&Item::Up { to: id, life: endpoint.life });
-        self.peers.entry(id).or_default().outbound = Some(Outbound::new(endpoint));
+        let peer = self.peers.entry(id).or_default();
+        peer.outbound = Some(Outbound::new(endpoint));
+        peer.compares_stores = hello.compares_stores;
     }
 
     /// Accepts or refuses a peer that wants to open a link or send a snapshot.
