@@ -24,7 +24,7 @@ use thiserror::Error;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
-const NEW_RUN_TIMEOUT: Duration = Duration::from_secs(60);
+const FILE_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
@@ -114,13 +114,14 @@ impl Admin {
     }
 
     /// Deletes the servers' input records, so that a new recording (a *run*) begins. Returns `false` if no server is
-    /// running. Refuses if the log or snapshot of a stopped server, or of the one that is told, is damaged, because the
-    /// records may then be the last copy.
+    /// running. Refuses if the log or snapshot of a server that answers, or of a stopped one in this folder, is damaged,
+    /// because the records may then be the last copy.
     ///
     /// One running server is told to restart within its process, and the others do the same when they next connect to
     /// it. The records of stopped servers in this folder are deleted directly.
     pub fn new_run(&mut self) -> Result<bool, AdminError> {
         let stopped = StoppedServers::lock(&self.data_dir, &self.cluster).map_err(to_refusal)?;
+        self.check_running_servers()?;
         let mut has_begun = false;
         for address in self.contacts.clone() {
             let Ok(reply) = self.ask(&address, AdminRequest::NewRun) else { continue };
@@ -135,6 +136,26 @@ impl Admin {
         }
         stopped.delete_records().map_err(to_refusal)?;
         Ok(has_begun)
+    }
+
+    /// Fails if a server says that its log or snapshot is damaged.
+    fn check_running_servers(&mut self) -> Result<(), AdminError> {
+        let mut asked_addresses = Vec::new();
+        while let Some(address) = self.next_contact(&mut asked_addresses) {
+            if let Ok(AdminReply { status: AdminStatus::Refused(reason), .. }) =
+                self.ask(&address, AdminRequest::CheckFiles)
+            {
+                return Err(AdminError::Refused(reason));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the best contact that is not in `asked_addresses`, and adds it there. Replies may name further contacts.
+    fn next_contact(&self, asked_addresses: &mut Vec<String>) -> Option<String> {
+        let address = self.contacts.iter().find(|contact| !asked_addresses.contains(contact))?;
+        asked_addresses.push(address.clone());
+        Some(address.clone())
     }
 
     /// Asks the cluster for the address with which `server` was added. `contact` is an extra address to ask first.
@@ -194,10 +215,7 @@ impl Admin {
         let mut last_report = None;
         self.legacy_address = None;
         self.distrust = None;
-        while let Some(address) =
-            self.contacts.iter().find(|contact| !asked_addresses.contains(*contact)).cloned()
-        {
-            asked_addresses.push(address.clone());
+        while let Some(address) = self.next_contact(&mut asked_addresses) {
             let Ok(reply) = self.ask(&address, AdminRequest::List) else { continue };
             if reply.is_from_leader() {
                 return Ok(MembersReport { address, reply });
@@ -351,9 +369,8 @@ impl Admin {
             }
             not_sent(error)
         })?;
-        if request == AdminRequest::NewRun {
-            // The server first reads its whole log and snapshot.
-            socket::set_timeout(&stream, NEW_RUN_TIMEOUT).map_err(not_sent)?;
+        if request.checks_files() {
+            socket::set_timeout(&stream, FILE_CHECK_TIMEOUT).map_err(not_sent)?;
         }
         if let Err(error) = self.owner.check_listener(&stream, address) {
             if let Ok(UntrustedListener(reason)) = error.downcast() {

@@ -3,6 +3,8 @@
 use crate::raft::ids::NodeId;
 use crate::serve::identity::Amnesia;
 use crate::serve::sizes::size_text;
+use crate::serve::store_check::Difference;
+use crate::session::saved::saving::shell_word;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
 use std::io;
@@ -22,6 +24,9 @@ pub const RESTORE_AGAIN: &str = "If `granary-tui restore` was interrupted, or wa
 /// Part of every message about a full disk. The log is often the largest file there, and its name suggests that it
 /// can be deleted.
 pub const KEEP_THE_LOG: &str = "Never delete the log or its snapshot, because they hold the data";
+/// For servers whose stores differ.
+pub const BACK_UP_EACH: &str =
+    "Each side may hold acknowledged writes that the other lacks, so make one backup per folder";
 pub const NEW_RUN: &str = "`granary-tui new-run` begins a new run";
 /// The reason given when recording stops to leave space for the log.
 pub const NEARLY_FULL: &str = "the disk is nearly full";
@@ -56,6 +61,16 @@ pub fn amnesia_message(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
     format!(
         "{peer} has found that {id} {amnesia}. Put the current folder back; if there is none, or it is already in place, \
          {REPLACE_SERVER}. If the cluster has never taken a write, start over with a new --data instead"
+    )
+}
+
+/// The message for a server whose store no majority shares.
+pub fn different_store_message(id: NodeId, folder: &Path, difference: Difference) -> String {
+    format!(
+        "{id} has {difference}, and no majority confirmed its store, so it cannot take part again. Probably a server has run \
+         from an old copy of its folder. {BACK_UP_EACH}: `granary-tui backup --from {} {id}.backup`. Then see \
+         \"Different stores\" in `granary-tui help servers`",
+        shell_word(&folder.to_string_lossy())
     )
 }
 

@@ -10,7 +10,7 @@
 //! Nothing is sent before its cause is recorded. So the records explain every message and reply that was received, even
 //! after `kill -9`.
 
-use super::advice::amnesia_message;
+use super::advice::{amnesia_message, different_store_message};
 use super::backup::sender::{BackupCall, BackupSender};
 use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
@@ -34,6 +34,7 @@ use super::redis::clients::{Backend, Clients};
 use super::redis::password::Password;
 use super::replica::{Environment, Replica};
 use super::roll_call::RollCall;
+use super::store_check::{Difference, Step, StoreCheck};
 use super::{Exit, Options, UPKEEP_PERIOD};
 use crate::raft::ids::{NodeId, Term};
 use anyhow::Result;
@@ -68,6 +69,7 @@ pub struct EventLoop {
     password: Password,
     roll_call: RollCall,
     backup_sender: BackupSender,
+    store_check: StoreCheck,
     /// Set once a leader has been told to stop.
     handover: Option<Handover>,
     tick_timer: Timer,
@@ -82,6 +84,7 @@ pub enum Mail {
     Peer(PeerMail),
     IncomingCall(IncomingCall),
     Compactor(CompactorMail),
+    StoreCheck(Result<Step>),
     Stop,
 }
 
@@ -89,17 +92,8 @@ pub enum Mail {
 enum LifeEnd {
     Exit(Exit),
     Refused { by: NodeId, amnesia: Amnesia },
+    DifferentStore(Difference),
     NewRun(u64),
-}
-
-impl From<PeerNotice> for LifeEnd {
-    fn from(notice: PeerNotice) -> Self {
-        match notice {
-            PeerNotice::Amnesia { found_by, amnesia } => Self::Refused { by: found_by, amnesia },
-            PeerNotice::Removed => Self::Exit(Exit::Removed),
-            PeerNotice::LaterRun(run) => Self::NewRun(run),
-        }
-    }
 }
 
 #[derive(Debug)]
@@ -159,6 +153,7 @@ impl EventLoop {
             clients: Clients::new(descriptors.clients, options.store_bytes),
             roll_call: RollCall::new(2 * links.timeout()),
             backup_sender: BackupSender::default(),
+            store_check: StoreCheck::new(mailbox.wrapping(Mail::StoreCheck), env.notifier.clone()),
             handover: None,
             tick_timer: Timer { period: tick, next: now + tick },
             upkeep_timer: Timer { period: UPKEEP_PERIOD, next: now },
@@ -200,6 +195,13 @@ impl EventLoop {
                     return Ok(exit);
                 }
                 LifeEnd::Refused { by, amnesia } => return Ok(self.close_as_refused(by, amnesia)),
+                LifeEnd::DifferentStore(difference) => {
+                    self.folder.set_difference(difference);
+                    self.folder.close(self.replica.log().durable_end(), false)?;
+                    let message =
+                        different_store_message(self.folder.id(), &self.folder.path, difference);
+                    return Ok(Exit::Refused(message));
+                }
                 LifeEnd::NewRun(run) => {
                     self.folder.set_run(run);
                     self.replica = self.replica.restart(&mut self.folder, &self.env)?;
@@ -370,6 +372,7 @@ impl EventLoop {
 
     fn upkeep(&mut self, now: Instant) {
         self.links.upkeep(&mut self.replica, now);
+        self.store_check.advance(&self.replica, &self.links);
         self.listener.upkeep();
         self.clients.upkeep();
         if self.clients.take_timeout() {
@@ -394,6 +397,10 @@ impl EventLoop {
                     return self.on_incoming_call(stream, caller);
                 }
             }
+            Mail::StoreCheck(step) => {
+                let difference = self.store_check.on_step(step, self.replica.node(), &self.links);
+                return Ok(difference.map(LifeEnd::DifferentStore));
+            }
             Mail::Compactor(Ok(written)) => self.compactor.on_written(written),
             Mail::Compactor(Err(error)) => {
                 self.compactor.on_write_failed();
@@ -413,7 +420,7 @@ impl EventLoop {
                     &mut self.folder,
                     &mut self.replica,
                 )?;
-                return Ok(notice.map(LifeEnd::from));
+                return Ok(notice.map(|notice| self.on_notice(notice)));
             }
             PeerMail::SnapshotSent { peer, life, number } => {
                 self.links.on_snapshot_sent(peer, life, number);
@@ -432,6 +439,21 @@ impl EventLoop {
             }
         }
         Ok(None)
+    }
+
+    fn on_notice(&self, notice: PeerNotice) -> LifeEnd {
+        match notice {
+            PeerNotice::Amnesia { found_by, amnesia } => LifeEnd::Refused { by: found_by, amnesia },
+            PeerNotice::Removed => LifeEnd::Exit(Exit::Removed),
+            PeerNotice::LaterRun(run) => {
+                match last_copy::find_running_damage(&self.folder, &self.env.cluster) {
+                    Some(damage) => {
+                        LifeEnd::Exit(Exit::Refused(last_copy::later_run_refusal(&damage)))
+                    }
+                    None => LifeEnd::NewRun(run),
+                }
+            }
+        }
     }
 
     fn on_incoming_call(
@@ -453,10 +475,14 @@ impl EventLoop {
                 &mut self.folder,
                 &mut self.replica,
             )?;
-            return Ok(notice.map(LifeEnd::from));
+            return Ok(notice.map(|notice| self.on_notice(notice)));
         };
         if !caller.is_signed {
             let _ = caller.answer(&mut stream, &CallReply::Refused(CallRefusal::OtherCluster));
+            return Ok(None);
+        }
+        if let AdminRequest::StoreHash { .. } = request {
+            self.store_check.answer(stream, caller, &self.replica);
             return Ok(None);
         }
         self.links.directory.update(&self.replica, &self.env.cluster);
@@ -470,11 +496,11 @@ impl EventLoop {
             self.backup_sender.on_call(BackupCall { stream, caller, reply }, &mut self.replica);
             return Ok(None);
         }
-        if *request == AdminRequest::NewRun
-            && let Err(error) =
-                last_copy::check_running(&self.folder.path, self.folder.id(), &self.env.cluster)
+        if request.checks_files()
+            && let Some(damage) = last_copy::find_running_damage(&self.folder, &self.env.cluster)
         {
-            reply.status = AdminStatus::Refused(format!("{error:#}"));
+            reply.status =
+                AdminStatus::Refused(last_copy::new_run_refusal(&damage, self.folder.id()));
         }
         let begins_run = *request == AdminRequest::NewRun && reply.status == AdminStatus::Done;
         let _ = caller.answer(&mut stream, &CallReply::Admin(reply));

@@ -25,7 +25,10 @@ pub struct Membership<'a> {
 impl Membership<'_> {
     pub fn answer(&mut self, request: &AdminRequest) -> AdminReply {
         let status = match request {
-            AdminRequest::List | AdminRequest::NewRun => AdminStatus::Done,
+            AdminRequest::List
+            | AdminRequest::CheckFiles
+            | AdminRequest::NewRun
+            | AdminRequest::StoreHash { .. } => AdminStatus::Done,
             _ if !self.replica.is_leader() => AdminStatus::Later,
             AdminRequest::Backup => AdminStatus::Begun,
             AdminRequest::Change { change: Change::Lead(to), has_begun } => {

@@ -60,6 +60,7 @@ mod roll_call;
 mod sizes;
 mod socket;
 mod socket_owner;
+mod store_check;
 
 pub use crate::sim::follow::news::News;
 pub use crate::sim::follow::replayer::Stall;
@@ -157,7 +158,8 @@ pub enum Exit {
     Stopped,
     /// The server was removed from the cluster.
     Removed,
-    /// A peer has found that this server's folder was lost or is an old copy. The string explains this to the operator.
+    /// The server's folder cannot be trusted: it was lost, is an old copy or damaged, or holds a store that no majority
+    /// shares. The string explains this to the operator.
     Refused(String),
 }
 

@@ -155,3 +155,33 @@ fn writes_and_snapshots_in_progress_are_not_taken_for_damage() {
         });
     });
 }
+
+#[test]
+fn any_running_server_whose_log_was_damaged_blocks_a_new_run_for_all() {
+    for damaged in 1..=3 {
+        let cluster = Cluster::start(3);
+        cluster.set("planet", "Neptune");
+        cluster.write_and_wait_until_applied();
+        damage_value(&cluster, damaged, "Neptune");
+        let (code, said) = cluster.admin("new-run");
+        assert!(code == 2 && said.contains(&format!("s{damaged}/log")), "{said}");
+        cluster.write_and_wait_until_applied();
+        assert!((1..=3).all(|server| !cluster.output(server).contains("new run")));
+    }
+}
+
+#[test]
+fn a_damaged_server_that_learns_of_a_new_run_later_exits_and_keeps_its_record() {
+    let mut cluster = Cluster::start(3);
+    cluster.set("planet", "Neptune");
+    cluster.write_and_wait_until_applied();
+    cluster.pause(3);
+    damage_value(&cluster, 3, "Neptune");
+    let before = fs::read(cluster.folder(3).join("record")).expect("it exists");
+    assert_eq!(cluster.admin("new-run").0, 0);
+    cluster.resume();
+    assert_eq!(cluster.wait_for_exit(3), Some(2));
+    assert!(cluster.output(3).contains("s3/log"), "{}", cluster.output(3));
+    assert!(fs::read(cluster.folder(3).join("record")).expect("it exists").starts_with(&before));
+    assert_eq!(cluster.ask(&["GET", "planet"]), Answer::bulk("Neptune"));
+}

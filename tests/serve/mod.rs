@@ -7,6 +7,7 @@ mod clocks;
 mod crowds;
 mod damage;
 mod destinations;
+mod different_stores;
 mod failover;
 mod faults;
 mod files;
@@ -21,6 +22,7 @@ mod live_window;
 mod machines;
 mod members;
 mod other_users;
+mod passwords;
 mod records;
 mod recoveries;
 mod refusals;
@@ -116,6 +118,7 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
     }
     assert!(cluster.info_number(cluster.leader(), "snapshot_index") > 0);
     workload.judge(&cluster);
+    cluster.assert_no_store_differed();
     cluster.wait_until_all_agree();
     cluster.stop();
     cluster.assert_replay_matches_logs();

@@ -2,17 +2,19 @@
 //!
 //! It picks a log as an election would: by the highest last term, and then by length (§5.4.1). If the folders come from
 //! a majority, that log has every committed entry. Logs are never merged, since the result might be a state that no
-//! leader could have reached.
+//! leader could have reached. Folders whose stores differ where they should be equal are refused, because choosing one would
+//! drop the other's writes.
 
 use super::destination::Destination;
 use super::progress::Progress;
 use super::rebuild;
-use crate::raft::ids::NodeSet;
+use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::config::majority_of;
 use crate::raft::node::event::words::count;
+use crate::raft::state::Store;
 use crate::serve::Notice;
 use crate::serve::admin::{AdminError, to_failure, to_refusal};
-use crate::serve::advice::never_ran_message;
+use crate::serve::advice::{BACK_UP_EACH, never_ran_message};
 use crate::serve::disk::backup_file::{Contents, Head};
 use crate::serve::disk::stopped_folder::{LoadedStore, Source, StoppedFolder, Survey};
 use anyhow::{Context, Result, bail, ensure};
@@ -102,6 +104,11 @@ fn open_all(paths: &[PathBuf]) -> Result<Vec<StoppedFolder>> {
             other.path.display()
         );
     }
+    for folder in folders.iter().filter(|_| !others.is_empty()) {
+        if let Some(difference) = folder.difference() {
+            bail!("{} has {difference}. {BACK_UP_EACH}", folder.path.display());
+        }
+    }
     Ok(folders)
 }
 
@@ -130,10 +137,8 @@ fn salvage<'a>(
 ) -> Result<Option<Salvaged<'a>>> {
     let Some((winner, source)) = best_log(candidates, accept_damage) else { return Ok(None) };
     let folder = winner.folder;
-    let activity = format!("reading {}", folder.path.display());
-    progress.show(&activity)?;
     let LoadedStore { store, snapshot_keys, voters } =
-        folder.load(source, |done, total| progress.show_bytes(&activity, done, total))?;
+        load_if_others_agree(winner, source, candidates, progress)?;
 
     let intact = candidates.iter().filter(|candidate| candidate.is_intact());
     let intact_voters =
@@ -176,6 +181,45 @@ fn salvage<'a>(
         lacks_keys: source.lacks_keys,
         may_be_old_copy: winner.stale_reason.is_some(),
     }))
+}
+
+/// Loads the winner's store. Fails if an undamaged folder had a different store at an entry that it shares with the winner,
+/// or knows to be committed.
+fn load_if_others_agree(
+    winner: &Candidate<'_>,
+    source: Source,
+    candidates: &[Candidate<'_>],
+    progress: &mut Progress<'_>,
+) -> Result<LoadedStore> {
+    // Only the hashes are kept, so that one store is in memory at a time.
+    let mut other_hashes = Vec::new();
+    for other in candidates.iter().filter(|other| !std::ptr::eq(*other, winner)) {
+        if other.survey.damage.is_some() || source.lacks_keys {
+            continue;
+        }
+        let Some(other_source) = other.survey.source else { continue };
+        let shared = other.survey.last_match(&winner.survey).max(other.folder.known_commit());
+        let index = shared.min(source.last.index);
+        other.load(other_source, progress, |applied, store| {
+            if applied == index {
+                other_hashes.push((other, index, store.hash()));
+            }
+        })?;
+    }
+    let mut difference = None;
+    let loaded = winner.load(source, progress, |applied, store| {
+        let differs =
+            |(_, index, hash): &&(_, Index, u64)| *index == applied && *hash != store.hash();
+        difference = difference.or(other_hashes.iter().find(differs));
+    })?;
+    if let Some((other, index, _)) = difference {
+        bail!(
+            "{} and {} have different stores at #{index}. {BACK_UP_EACH}",
+            winner.folder.path.display(),
+            other.folder.path.display()
+        );
+    }
+    Ok(loaded)
 }
 
 /// Returns the most up-to-date log, preferring those that yield a complete store. A tie goes to the first intact log.
@@ -232,6 +276,21 @@ impl Salvaged<'_> {
 impl Candidate<'_> {
     fn is_intact(&self) -> bool {
         self.survey.damage.is_none() && self.stale_reason.is_none()
+    }
+
+    fn load(
+        &self,
+        source: Source,
+        progress: &mut Progress<'_>,
+        on_applied: impl FnMut(Index, &Store),
+    ) -> Result<LoadedStore> {
+        let activity = format!("reading {}", self.folder.path.display());
+        progress.show(&activity)?;
+        self.folder.load(
+            source,
+            |done, total| progress.show_bytes(&activity, done, total),
+            on_applied,
+        )
     }
 
     fn warning(&self, is_chosen: bool) -> Option<String> {

@@ -22,6 +22,7 @@ use crate::serve::advice::{KEEP_THE_LOG, SEE_BACKUP};
 use crate::serve::identity::{
     Amnesia, Credentials, LINEAGE_MAX, UnheardLives, Watermark, find_contradiction, is_promise,
 };
+use crate::serve::store_check::Difference;
 use crate::sim::cluster::Setup;
 use anyhow::{Context, Result, bail};
 use std::fs::{self, File};
@@ -170,6 +171,11 @@ impl Folder {
     /// Sets the address of a server that the file `cluster` does not name.
     pub fn set_address(&mut self, address: &str) {
         self.server_file.address = Some(address.to_owned());
+    }
+
+    /// Marks the store as one that no majority shares. [`Self::close`] saves that.
+    pub fn set_difference(&mut self, difference: Difference) {
+        self.server_file.difference = Some(difference);
     }
 
     pub fn awaits_founders(&self) -> bool {

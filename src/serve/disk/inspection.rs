@@ -20,7 +20,8 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::wal::{NEW_FILE_BYTES, WalContents};
 use crate::raft::storage::Recovered;
 use crate::serve::advice::{
-    NEW_CLUSTER, REPLACE_SERVER, RESTORE_AGAIN, SEE_BACKUP, removed_message,
+    NEW_CLUSTER, REPLACE_SERVER, RESTORE_AGAIN, SEE_BACKUP, different_store_message,
+    removed_message,
 };
 use crate::session::saved::saving::shell_word;
 use crate::sim::follow::cluster_file::ClusterSpec;
@@ -230,6 +231,9 @@ fn read_server_file(folder: &Path, id: NodeId, moved: bool) -> Result<ServerFile
         bail!(WrongFile(format!("{} belongs to s{}, not to {id}", path.display(), file.server)));
     }
     ensure!(!file.is_removed, removed_message(id));
+    if let Some(difference) = file.difference {
+        bail!(different_store_message(id, folder, difference));
+    }
     Ok(file)
 }
 

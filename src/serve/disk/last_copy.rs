@@ -2,11 +2,11 @@
 //! acknowledged writes. `new-run` is refused, and `--moved` first copies the folder.
 
 use super::files::{self, Lock, cannot};
-use super::folder::local_servers;
+use super::folder::{Folder, local_servers};
 use super::inspection::find_data_damage;
 use super::space;
 use crate::raft::ids::NodeId;
-use crate::serve::advice::SEE_BACKUP;
+use crate::serve::advice::{REPLACE_SERVER, SEE_BACKUP};
 use crate::session::saved::saving::shell_word;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Context, Result, bail};
@@ -54,12 +54,25 @@ impl StoppedServers {
     }
 }
 
-/// Fails if a running server's log or snapshot has been damaged behind its back. Only that server may call this, between
-/// two writes.
-pub fn check_running(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> Result<()> {
-    let Some(damage) = find_data_damage(folder, id, cluster)? else { return Ok(()) };
-    bail!(
+/// Describes how a running server's log or snapshot has been damaged behind its back, if it has. Only that server may call
+/// this, between two writes.
+pub fn find_running_damage(folder: &Folder, cluster: &ClusterSpec) -> Option<String> {
+    find_data_damage(&folder.path, folder.id(), cluster)
+        .unwrap_or_else(|error| Some(format!("{error:#}")))
+}
+
+/// The reason why a running server with this damage refuses `new-run`.
+pub fn new_run_refusal(damage: &str, id: NodeId) -> String {
+    format!(
         "{damage}. {KEPT_RECORDS}. {id} could not restart, so run `granary-tui backup` now: {SEE_BACKUP}"
+    )
+}
+
+/// The reason why a server with this damage exits, if its peers have begun a new run.
+pub fn later_run_refusal(damage: &str) -> String {
+    format!(
+        "{damage}. Its peers have begun a new run, but joining that would delete its record. Put the file back, or \
+         {REPLACE_SERVER}"
     )
 }
 

@@ -8,6 +8,7 @@ use super::files::{self, cannot};
 use super::log_reader::LogEnd;
 use crate::raft::ids::NodeId;
 use crate::serve::identity::{Amnesia, Credentials, KnownLife, UnheardLives, Watermark};
+use crate::serve::store_check::Difference;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Context, Result};
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,9 @@ pub struct ServerFile {
     /// The peer that refused this folder. Absent in old files that have no checksum.
     #[serde(default)]
     pub refused_by: Option<RefusedBy>,
+    /// Set if no majority shared this server's store. The folder never starts again.
+    #[serde(default)]
+    pub difference: Option<Difference>,
     pub peers: BTreeMap<u64, KnownLife>,
     /// The peers that have connected in their latest life, but have not yet sent a message that this server relies on.
     #[serde(default)]

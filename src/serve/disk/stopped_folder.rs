@@ -11,7 +11,7 @@ use super::record_reader::RecordReader;
 use super::server_file::ServerFile;
 use super::space::FIRST_LOG;
 use super::{cluster_file, folder, snapshot_file};
-use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::wal::WalContents;
 use crate::raft::log::wire::{SnapshotPoint, members_of};
 use crate::raft::log::{LogPosition, RaftLog};
@@ -19,9 +19,11 @@ use crate::raft::server::server::replay;
 use crate::raft::state::Store;
 use crate::serve::advice::never_ran_message;
 use crate::serve::identity::Watermark;
+use crate::serve::store_check::Difference;
 use crate::sim::cluster::Setup;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Result, bail, ensure};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug)]
@@ -45,6 +47,16 @@ pub struct Survey {
     pub damage: Option<String>,
     /// The server's term.
     term: u64,
+    /// The last index of each term in the log, including the term of its snapshot.
+    term_ends: BTreeMap<Term, Index>,
+}
+
+impl Survey {
+    /// The last index at which both logs have the same term. Raft takes them to be equal up to there.
+    pub fn last_match(&self, other: &Self) -> Index {
+        let common_end = |(term, end): (&Term, &Index)| Some(*end.min(other.term_ends.get(term)?));
+        self.term_ends.iter().rev().find_map(common_end).unwrap_or_default()
+    }
 }
 
 /// The files that make up a store.
@@ -103,6 +115,11 @@ impl StoppedFolder {
         }
     }
 
+    /// The difference for which its server has exited, if any.
+    pub fn difference(&self) -> Option<Difference> {
+        self.server.as_ref()?.difference
+    }
+
     /// Returns a lower bound on the server's commit index.
     pub fn known_commit(&self) -> Index {
         Index(self.progress.own.index)
@@ -118,6 +135,9 @@ impl StoppedFolder {
         }
         if server.refused.is_some() {
             return Some("a peer has refused it".to_owned());
+        }
+        if let Some(difference) = server.difference {
+            return Some(format!("it has {difference}"));
         }
         let index = survey.source.map_or(0, |source| source.last.index.0);
         let restored = self.cluster.as_ref().and_then(|cluster| cluster.restored);
@@ -174,7 +194,10 @@ impl StoppedFolder {
         }
         source.last = log.last();
         let is_empty = source.log_bytes == 0 && source.snapshot.is_none();
-        Ok(Survey { source: if is_empty { None } else { Some(source) }, damage, term })
+        let positions = log.iter().map(|entry| (entry.term, entry.index));
+        let mut term_ends = BTreeMap::from([(log.base().term, log.base().index)]);
+        term_ends.extend(positions);
+        Ok(Survey { source: if is_empty { None } else { Some(source) }, damage, term, term_ends })
     }
 
     /// Returns the log up to its first damage, and a description of the damage.
@@ -220,11 +243,13 @@ impl StoppedFolder {
         evidence.log_loss(log, &record, self.setup().rules)
     }
 
-    /// `on_read` gets the bytes of the snapshot that were read so far, and their total.
+    /// `on_read` gets the bytes of the snapshot that were read so far, and their total. `on_applied` gets the store at the end
+    /// of the snapshot, and after each entry.
     pub fn load(
         &self,
         source: Source,
         on_read: impl FnMut(u64, u64) -> Result<()>,
+        mut on_applied: impl FnMut(Index, &Store),
     ) -> Result<LoadedStore> {
         let mut log = self.read_log(source.log_bytes)?.map(|log| log.log).unwrap_or_default();
         let (_, founders) = self.cluster_identity().unwrap_or_default();
@@ -253,11 +278,13 @@ impl StoppedFolder {
         }
         let snapshot_keys = store.iter().len() as u64;
         let rules = self.setup().rules;
+        on_applied(log.base().index, &store);
         for entry in log.iter() {
             if let Some(members) = members_of(entry.payload.as_bytes()) {
                 voters = members.voters;
             }
             replay(&mut store, rules, entry);
+            on_applied(entry.index, &store);
         }
         Ok(LoadedStore { store, snapshot_keys, voters })
     }

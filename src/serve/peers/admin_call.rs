@@ -44,9 +44,24 @@ pub enum AdminRequest {
         change: Change,
         has_begun: bool,
     },
+    /// Asks whether the server's log and snapshot are intact. Releases up to 0.2.0 hang up.
+    CheckFiles,
     NewRun,
     /// If the reply says `Done`, a backup follows it.
     Backup,
+    /// A peer asks for the hash of the store, if that has applied at least `index_min`. The reply is a [`StoreHash`].
+    StoreHash {
+        index_min: u64,
+        /// The caller has found a different store, so the listener should compare its own now.
+        has_seen_difference: bool,
+    },
+}
+
+impl AdminRequest {
+    /// Whether the server reads its whole log and snapshot before it answers.
+    pub fn checks_files(&self) -> bool {
+        matches!(self, Self::CheckFiles | Self::NewRun)
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -101,4 +116,13 @@ pub enum AdminStatus {
     /// Ask again: another backup is being sent.
     Busy,
     Refused(String),
+}
+
+/// The hash of a server's store, after it has applied the entry at `index`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct StoreHash {
+    pub server: u64,
+    pub index: u64,
+    /// `None` if the store is behind the index that was asked for.
+    pub hash: Option<u64>,
 }

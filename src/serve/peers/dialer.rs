@@ -20,9 +20,19 @@ pub struct Dialer {
 
 impl Dialer {
     pub fn call(&self, call: &Call) -> Result<(TcpStream, CallReply)> {
+        self.call_and_wait(call, self.timeout)
+    }
+
+    /// Like [`Self::call`], for a reply that may take up to `reply_timeout`.
+    pub fn call_and_wait(
+        &self,
+        call: &Call,
+        reply_timeout: Duration,
+    ) -> Result<(TcpStream, CallReply)> {
         let mut stream = socket::connect(&self.address, self.connect_timeout, self.timeout)?;
         let greeting = Greeting::exchange(&mut stream)?;
         self.owner.check_listener(&stream, &self.address)?;
+        stream.set_read_timeout(Some(reply_timeout))?;
         let reply = greeting.call(&mut stream, self.key, call)?;
         Ok((stream, reply))
     }

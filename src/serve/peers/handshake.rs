@@ -9,7 +9,7 @@
 //!
 //! All of this blocks, and runs in threads.
 
-use super::admin_call::{AdminReply, AdminRequest};
+use super::admin_call::{AdminReply, AdminRequest, StoreHash};
 use crate::raft::log::codec::Writer;
 use crate::serve::disk::files::random;
 use crate::serve::identity::{Amnesia, Credentials};
@@ -87,6 +87,7 @@ pub struct SnapshotOffer {
 pub enum CallReply {
     Peer(Hello),
     Admin(AdminReply),
+    StoreHash(StoreHash),
     Refused(CallRefusal),
 }
 

@@ -67,7 +67,7 @@ impl Links {
                 return Ok(Some(PeerNotice::LaterRun(run)));
             }
             CallReply::Refused(refusal) => self.report_refusal(id, refusal),
-            CallReply::Peer(_) | CallReply::Admin(_) => {}
+            CallReply::Peer(_) | CallReply::Admin(_) | CallReply::StoreHash(_) => {}
         }
         self.peers.entry(id).or_default().dial_after = Some(Instant::now() + REDIAL_DELAY);
         Ok(None)
