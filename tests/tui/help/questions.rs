@@ -137,6 +137,13 @@ fn assert_first_results(cases: &[(&str, &str)]) {
 }
 
 #[test]
+fn questions_on_interrupted_changes_disks_and_repairs_have_their_answers_first() {
+    let lines = include_str!("first-answers.txt").lines().filter(|line| !line.starts_with('#'));
+    let cases: Vec<_> = lines.filter_map(|line| line.split_once(" => ")).collect();
+    assert_first_results(&cases);
+}
+
+#[test]
 fn a_question_how_to_do_something_gets_the_instructions_first() {
     assert_first_results(&[
         ("how do I split the network into two halves", "How do I split the network"),
@@ -626,6 +633,26 @@ fn what_the_answers_predict_happens() {
         (
             "adds 5 ticks to all messages to and from s2",
             "latency s2 5; submit x=1; tick 5; expect s2 len=1; tick; expect s2 len=2",
+        ),
+        (
+            "the others pass its higher term on",
+            "cut s1 s2; until s1 role=follower; expect s1 term>=2",
+        ),
+        (
+            "it does a repeated read again",
+            "submit x=1; submit get x from c1 1; submit x=2; settle; submit get x from c1 1 as r; settle; expect r = \"2\"",
+        ),
+        (
+            "commits wait until a majority of the new voters has caught up",
+            "members s1 s6 s7; pause s6 s7; submit x=1 as w; tick 9; expect w = pending; resume all; settle; expect w = ok",
+        ),
+        (
+            "If it has the change, that leader finishes it",
+            "members s2 s3 s4; deliver s1->s2 append; drop s1->* all; crash s1; elect s2; settle; expect s3 voters={s2 s3 s4}",
+        ),
+        (
+            "falls back to the previous configuration",
+            "isolate s1; members s1 s2 s3; elect s2; settle; heal; settle; expect s1 voters={s1 s2 s3 s4 s5} log=[1n 2n]",
         ),
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
     ] {
