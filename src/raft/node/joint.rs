@@ -46,7 +46,7 @@ impl RaftNode {
 
     /// The voters that `C_new` removes, while that is the latest configuration and the node does not know it to be
     /// committed. A leader still sends to them, without counting them. Otherwise they would never hear of `C_new`, and
-    /// would depose one leader after another.
+    /// would depose one leader after another. This is Granary's addition: in diss. 4.2.3, they get nothing more.
     pub fn outgoing(&self) -> NodeSet {
         let joint = self.uncommitted_change().and_then(|index| self.members_at(index.prev()).joint);
         joint.map_or(NodeSet::EMPTY, |joint| joint.old.difference(joint.new))

@@ -5,6 +5,7 @@ mod clicks;
 mod detours;
 mod giveaways;
 mod hand_ins;
+mod hints;
 mod list;
 mod playthrough;
 mod practice;

@@ -22,7 +22,7 @@ table! {
     enum RuleName, RULES: [Rule] {
         /// What it demands, in a few words.
         brief: &'static str,
-        /// The section or figure of the paper or the dissertation.
+        /// The section or figure of the paper or the dissertation, or another source if neither has the rule.
         source: &'static str,
         /// What fails first without it: an invariant, or one of the liveness goals L1 to L7 (a leader is elected; its
         /// commands are committed everywhere; all logs become equal; no server starts a needless election; traffic drops
@@ -135,7 +135,7 @@ table! {
     /// A log that does not match a snapshot is deleted as a whole.
     SnapshotReplacesConflict("snapshot-replaces-conflict", "A snapshot replaces a log that conflicts", "Fig. 13", "term-monotonic", "the entries after the snapshot stay"),
     /// A snapshot records each client session's last command.
-    SnapshotKeepsSessions("snapshot-keeps-sessions", "A snapshot remembers which commands were done", "diss. 6.3", "exactly-once", "clients may resend commands that it covers"),
+    SnapshotKeepsSessions("snapshot-keeps-sessions", "A snapshot remembers which commands were done", "diss. 5.1", "exactly-once", "clients may resend commands that it covers"),
     /// A snapshot contains the members as of its last entry.
     SnapshotKeepsMembers("snapshot-keeps-members", "A snapshot names the members", "§7", "elected-by-quorum", "the entries that named the members are deleted"),
     /// A change of the members waits until the previous one is committed.
@@ -159,7 +159,7 @@ table! {
     /// A lease counts from the sending of a round of heartbeats, however late the replies arrive.
     LeaseFromSending("lease-from-sending", "A lease counts from the heartbeat's sending", "diss. 6.4.1", "linearizable", "the round was sent too long ago for a lease"),
     /// With leases on, a server that restarts helps no other to win for an election timeout.
-    PromiseSurvivesRestart("promise-survives-restart", "With leases, no vote just after a restart", "diss. 6.4.1", "linearizable", "a lease may rest on a promise from before its restart"),
+    PromiseSurvivesRestart("promise-survives-restart", "With leases, no vote just after a restart", "Granary's addition", "linearizable", "a lease may rest on a promise from before its restart"),
     /// A leader that has told another server to take over holds no lease for the rest of its term.
     TransferEndsLease("transfer-ends-lease", "No lease after handing over", "diss. 6.4.1", "linearizable", "it has told another server to take over"),
     /// A follower answers a read only once it has applied the log up to the leader's read index.
