@@ -27,6 +27,8 @@ pub(crate) struct Disclosure {
     pub(crate) advice: bool,
     /// The words "split vote".
     pub(crate) split_vote: bool,
+    /// The top line's alarm, which reveals that something goes wrong.
+    pub(crate) violations: bool,
     /// Which election timer runs out first.
     pub(crate) first_timer: bool,
     /// The `!` on conflicting entries, which reveals that they will be overwritten.
@@ -85,6 +87,7 @@ impl Disclosure {
             requirements: !is_answer_pending,
             advice: majority && simulation.attempt().is_none() && !ui.lesson.has_answered(),
             split_vote: explanations && around_question.is_none_or(Prose::mentions_split_vote),
+            violations: around_question.is_none_or(Prose::mentions_violation),
             first_timer: explanations && around_question.is_none(),
             conflict_marks: sees_all
                 && around_question.is_none_or(|text| keeps_conflict_marks(view, text)),

@@ -68,6 +68,10 @@ impl<'a> Prose<'a> {
         self.0.contains("split vote")
     }
 
+    pub(super) fn mentions_violation(self) -> bool {
+        self.has_word_with_prefix(&["violat", "alarm"])
+    }
+
     pub(super) fn mentions_refusal(self) -> bool {
         self.0.contains("refus") || self.0.contains("reject") || self.mentions_split_vote()
     }

@@ -247,3 +247,30 @@ fn the_words_of_a_question_reveal_no_more_than_neutral_ones() {
         }
     }
 }
+
+#[test]
+fn no_alarm_stands_above_a_question() {
+    for name in ["lecture-2", "lessons/what-is-on-the-disk"] {
+        let mut window = TestWindow::shipped(name).sized(120, 30);
+        let mut alarm_count = 0;
+        window.press_until("PgDn", |window| {
+            let has_alarm = window.shown().contains("VIOLATED");
+            assert!(!(has_alarm && window.is_at_question()), "{}", window.shown());
+            alarm_count += usize::from(has_alarm);
+            window.is_at_end_of_play()
+        });
+        assert!(alarm_count > 0, "{name}");
+    }
+    for (note, is_shown) in [("Look.", false), ("An invariant is violated.", true)] {
+        let play = format!(
+            "cluster 3; elect s1; settle; break one-change-at-a-time; add s4; add s5
+            expect violation quorums-overlap
+            note \"{note}\"
+            ask \"Is it safe?\" | \"Yes\" | *\"No\"
+            answer \"No.\""
+        );
+        let mut window = TestWindow::playing(&play).sized(120, 30);
+        let shown = [(); 3].map(|()| window.keys("PgDn").shown().contains("VIOLATED"));
+        assert_eq!(shown, [is_shown, false, true], "{note}");
+    }
+}

@@ -343,7 +343,9 @@ pub(crate) fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         let rules = words::count(off_count as u64, "rule", "rules");
         spans.push(Span::styled(format!("{rules} off"), theme.lost()));
     }
-    if let Some(violation) = view.simulation.violations().first() {
+    if let Some(violation) =
+        view.simulation.violations().first().filter(|_| view.shows().violations)
+    {
         let text = if is_wide {
             format!("VIOLATED {}", violation.invariant)
         } else {
