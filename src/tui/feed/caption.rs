@@ -3,13 +3,13 @@
 use super::round::{Passage, passages};
 use super::step_words::{RowContext, StepWords};
 use crate::raft::ids::NodeSet;
-use crate::raft::node::Event;
+use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageKind;
 use crate::session::Simulation;
 use crate::session::milestones::{KeyEvent, Kind, Milestone};
 use crate::sim::cluster::{ClusterEvent, Fact};
 use crate::sim::explain::wording::conclusions::ConclusionWords;
-use crate::sim::explain::wording::refusals_after_voting;
+use crate::sim::explain::wording::{are_in_same_step, refusals_after_voting};
 use std::collections::BTreeSet;
 
 /// The most sentences on servers that refuse because they have voted. Any more are summarised in one.
@@ -67,6 +67,29 @@ pub(crate) fn caption(context: RowContext<'_>, milestone: &Milestone<'_>) -> Vec
         }
     }
     caption
+}
+
+/// Replaces a milestone's caption once one of its servers has a different role or term. That need not be a milestone
+/// itself, as when a server that is cut off starts one election after another.
+pub(crate) fn later_state(simulation: &Simulation, milestone: &Milestone<'_>) -> Option<String> {
+    // Conclusions are left out, because they turn into the past tense by themselves.
+    let events = || milestone.events.iter().filter(|it| it.conclusion.is_none());
+    let last = &events().next_back()?.event;
+    let mut later = simulation.feed().newest_first().take_while(|it| it.id > last.id);
+    let end_of_step = later.find(|it| are_in_same_step(it, last)).unwrap_or(last);
+    let changes = simulation.feed().timeline().role_changes();
+    let change = changes
+        .take_while(|change| change.is_after(end_of_step.id))
+        .find(|change| events().any(|it| it.event.node == Some(change.server)))?;
+    let node = simulation.view().node(change.server)?;
+    let role = match node.role()? {
+        Role::Leader => "the leader",
+        Role::Candidate => "a candidate",
+        Role::PreCandidate => "a pre-candidate",
+        Role::Follower => "a follower",
+        Role::Learner => "a learner",
+    };
+    Some(format!("{} is now {role} in term {}", node.id(), node.hard_state().term))
 }
 
 /// A passage's sentence, and the line below it. `main` is set if the passage has the milestone's main event.

@@ -5,6 +5,7 @@ mod conclusions;
 mod dead_ends;
 mod keys;
 mod order;
+mod outdated;
 mod projector;
 mod random;
 mod rest;

@@ -6,6 +6,7 @@ use crate::sim::explain::weight::is_decisive;
 use crate::sim::history::Remark;
 use crate::tui::cluster_panes::now;
 use crate::tui::features::lesson::draw::page_rows;
+use crate::tui::feed::caption::later_state;
 use crate::tui::screen::reading_column::{page_lines, presenter_lines};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::view_model::View;
@@ -108,7 +109,12 @@ fn caption_rows(view: &View<'_>) -> Vec<SheetRow> {
         {
             return rows;
         }
-        view.caption(&latest)
+        match later_state(view.simulation, &latest) {
+            // In a role play, the caption may be about a server whose state is hidden.
+            Some(_) if view.playing_as.is_some() => Vec::new(),
+            Some(state) => vec![SheetRow::Bold(state)],
+            None => view.caption(&latest),
+        }
     } else if view.simulation.is_busy()
         || view.ui.clock.is_running()
         || !view.simulation.feed().is_empty()
