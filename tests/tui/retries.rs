@@ -190,3 +190,11 @@ fn a_first_try_that_ends_after_its_retry_does_not_hide_the_success() {
     let mut window = after(3, first_try).sized(80, 24);
     window.line("submit s2 tea=hot c7:2; settle; heal; settle").sees("no answer: s1 stepped down");
 }
+
+#[test]
+fn a_repeated_read_is_said_to_be_done_again() {
+    let mut window = TestWindow::of(3).sized(200, 50);
+    window.line("elect s1; settle; submit get x from c1 1; submit x=2; settle");
+    window.line("submit get x from c1 1; until s1 commit=4");
+    window.sees("does the read in #4 again").misses("not apply");
+}

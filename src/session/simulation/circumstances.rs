@@ -25,6 +25,10 @@ impl Circumstances for Run {
     fn is_uncommitted(&self, entry: LogPosition) -> bool {
         self.checker().is_committed(entry) == Some(false)
     }
+
+    fn is_committed_by(&self, entry: LogPosition, term: Term) -> bool {
+        self.checker().is_committed_by(entry, term)
+    }
 }
 
 impl Circumstances for Simulation {
@@ -101,5 +105,9 @@ impl Circumstances for Simulation {
 
     fn is_uncommitted(&self, entry: LogPosition) -> bool {
         self.history.current_run().is_uncommitted(entry)
+    }
+
+    fn is_committed_by(&self, entry: LogPosition, term: Term) -> bool {
+        self.history.current_run().is_committed_by(entry, term)
     }
 }

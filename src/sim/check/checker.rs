@@ -144,6 +144,12 @@ impl Checker {
         Some(self.committed_hash(position.index)? == self.chains.hash_at(position)?)
     }
 
+    /// Whether this entry was committed in `term` or earlier. With all rules on, no server in that term deletes it.
+    pub(crate) fn is_committed_by(&self, position: LogPosition, term: Term) -> bool {
+        self.is_committed(position) == Some(true)
+            && self.committed_log.commit_term(position.index) <= term
+    }
+
     /// The hashes that [`NodeModel::hash_at`] looks up.
     pub(super) fn known_hashes(&self) -> KnownHashes<'_> {
         (&self.chains, &self.committed_log)

@@ -186,9 +186,13 @@ impl Checker {
         if can_check && hash != self.committed_hash(index) {
             let missing_index = self.first_difference(cx, index);
             let commit_term = self.committed_log.commit_term(missing_index);
-            let problem = format!(
-                "leads term {term}, but lacks #{missing_index}, which was committed in term {commit_term}"
-            );
+            let lack = if missing_index <= node.last.index {
+                format!("its #{missing_index} is not the one that")
+            } else {
+                format!("lacks #{missing_index}, which")
+            };
+            let problem =
+                format!("leads term {term}, but {lack} was committed in term {commit_term}");
             self.report(cx, Invariant::LeaderCompleteness, problem);
         }
     }

@@ -119,14 +119,13 @@ fn without_a_clock_a_deletion_goes_when_its_server_enters_a_new_term() {
 
 #[test]
 fn now_why_and_the_presenter_view_lead_with_the_deletion() {
-    let sentences =
-        "s1 deleted x=5 and y=6 (#2-3). They were never committed. The leader's #2 was different.";
+    let sentences = "s1 deleted x=5 and y=6 (#2-3). The leader's #2 was different. The old #2-3 were never committed.";
     let mut window = repaired().sized(120, 40);
     window
         .sees(sentences)
         .sees("s1 enters term 2, steps down as leader, deletes x=5 and y=6 (#2-3, term 1)")
         .sees("and was never committed");
-    window.keys("s V").sees("s1 deleted x=5 and y=6 (#2-3).").sees("They were never committed");
+    window.keys("s V").sees("s1 deleted x=5 and y=6 (#2-3).").sees("#2-3 were never committed");
     window.line("crash s2").misses("s1 deleted x=5").sees("s2 crashes");
 }
 
@@ -144,7 +143,7 @@ fn a_slide_is_headed_by_the_reason_for_the_deletion_and_not_by_the_check_that_pa
     let line = format!("{CONFLICT}; crash s3; submit s2 z=7; {REPAIR}");
     let mut window = after(3, &line).sized(120, 40);
     window.sees("prevLogIndex").keys("V z").misses("prevLogIndex");
-    window.sees("s1 deleted x=5 and y=6 (#2-3). They were never committed");
+    window.sees("s1 deleted x=5 and y=6 (#2-3). The leader's #2 was different");
 }
 
 #[test]

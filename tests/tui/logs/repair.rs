@@ -78,7 +78,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
     }
     assert_eq!(mark(&mut window, "s2"), None);
     for line in [
-        "s6 deleted #6-7. They were never committed",
+        "s6 deleted #6-7. The leader's #6 was different",
         "s6 deletes #6-7, appends s1's #6-11",
         "its #6 was from term 4, not 5, and was never committed (§5.3)",
         "s7 rejects 6 appends from s1; the last: #5 has term 2, not 4",
@@ -90,7 +90,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
     // A smaller window loses the oldest rows of Why, but keeps the check, the deletion and the newest reason.
     let mut window = window.sized(80, 24);
     window.sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
-    window.sees("s6 deleted #6-7. They were never committed");
+    window.sees("s6 deleted #6-7. The leader's #6 was different");
     window.sees("s7 rejects 6 appends from s1; the last: #5 has term 2, not 4");
     window.sees("s1 will check #4 if it hears this (§5.3)");
     let mut window = window.sized(80, 45);

@@ -193,7 +193,7 @@ fn a_deletion_is_not_mistaken_for_the_new_entries_and_hides_neither_its_reason_n
     let mut window =
         after(5, "elect s1; settle; split 12|345; submit s1 x=1 y=2; elect s3; settle");
     window.line("submit a=1 b=2 c=3 d=4; settle; heal; settle");
-    window.sees("s1 s2 deleted old #2-3").sees("They were never committed.");
+    window.sees("s1 s2 deleted old #2-3").sees("#2 was different.");
     assert_eq!(band(&mut window), ["4 keys", "all 5  a=1  b=2  c=3  d=4"]);
 }
 

@@ -83,13 +83,13 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         window
             .line("tick 30; heal")
             .sees("s4 leads term 2, so s2 is a stale leader. It steps down");
-        window.line("tick 4").sees("s1 and s2 deleted x=6 (#3). It was never committed.");
+        window.line("tick 4").sees("s1 and s2 deleted x=6 (#3). The leader's #3 was different.");
         pipelined_after(
             5,
             "tick 44; submit x=5; tick 5; split 12|345; submit x=6; tick 30; heal; tick 4",
         )
         .sized(width, height)
-        .sees("s1's x=6 (#3) was never committed, and must go.");
+        .sees("s1's x=6 (#3) must go: the terms conflict.");
     }
 }
 

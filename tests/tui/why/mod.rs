@@ -2,6 +2,7 @@
 
 mod answers;
 mod clocks;
+mod committed_deletions;
 mod counts;
 mod emphasis;
 mod false_sentences;

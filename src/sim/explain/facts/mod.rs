@@ -388,7 +388,11 @@ impl<'a> Facts<'a> {
         let last = leader.log().last_index();
         let first_lacking = self.first_difference(leader, target).filter(|first| *first <= last);
         let status = if let Some(first) = first_lacking {
-            format!("lacks {}", entries(first, last))
+            if first <= target.log().last_index() {
+                format!("has a different #{first}")
+            } else {
+                format!("lacks {}", entries(first, last))
+            }
         } else if leader.progress(transfer.to).is_some_and(|progress| progress.holds_through(last))
         {
             "has its whole log".to_owned()

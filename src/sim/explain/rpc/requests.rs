@@ -12,7 +12,7 @@ use crate::raft::node::Event;
 use crate::raft::node::event::words::{compared, entries, place};
 use crate::raft::node::event::{AppendDenial, VoteDenial};
 use crate::raft::transport::AppendEntries;
-use crate::sim::explain::wording::removed::truncated_range;
+use crate::sim::explain::wording::removed::{Deletion, truncated_range};
 
 /// Describes how the receiver handled an append. Returns `None` if it ignored the request.
 pub(super) fn append_entries(
@@ -78,7 +78,12 @@ fn accepted_append(delivery: &Delivery<'_>, append: &AppendEntries) -> Vec<RpcRo
     if append.entries.is_empty() {
         rows.push(RpcRow::step("3-4", Routine, "a heartbeat has no entries to add".to_owned()));
     } else {
-        rows.extend([deletion_row(delivery, append), append_row(delivery)]);
+        rows.push(deletion_row(delivery, append));
+        let mut events = delivery.step.events.iter();
+        let committed =
+            events.find_map(|it| Deletion::by_event(delivery.step.run, it)?.committed_clause());
+        rows.extend(committed.map(|text| warning("3", text)));
+        rows.push(append_row(delivery));
     }
     rows.push(commit_row(delivery, append));
     // No step failed, so mark the most important row as decisive. On a tie, take the first.

@@ -69,6 +69,11 @@ pub(crate) trait Circumstances {
         false
     }
 
+    /// Whether an entry is known to have been committed in this term or an earlier one.
+    fn is_committed_by(&self, _: LogPosition, _: Term) -> bool {
+        false
+    }
+
     /// Whether the run is known to have violated no invariant so far.
     fn is_safe(&self) -> bool {
         false
@@ -122,6 +127,10 @@ impl Circumstances for OnCopy<'_> {
         // The copy may commit the entry once time passes.
         self.run.cluster().is_some_and(|cluster| cluster.now() == self.copy.now())
             && self.run.is_uncommitted(entry)
+    }
+
+    fn is_committed_by(&self, entry: LogPosition, term: Term) -> bool {
+        self.run.is_committed_by(entry, term)
     }
 }
 

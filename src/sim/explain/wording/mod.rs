@@ -19,9 +19,10 @@ pub(crate) mod removed;
 pub(crate) mod situation;
 
 use super::Explanation;
-use crate::raft::command::Serial;
+use crate::raft::command::{Command, Serial};
 use crate::raft::ids::{NodeSet, Term};
-use crate::raft::log::LogPosition;
+use crate::raft::log::wire::decode_command;
+use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Sentence, Wording, compared_as, sentence};
 use crate::raft::node::event::{
@@ -141,6 +142,20 @@ fn describe_session(serial: Serial, SessionEntry { number, by }: SessionEntry) -
     format!("c{}'s {later}command {number} was already applied at #{by}", serial.client)
 }
 
+/// Whether a retry is known to be a read with its client's latest serial number, which is done again instead of skipped.
+fn is_repeated_read(event: &ClusterEvent, run: &dyn Circumstances) -> bool {
+    let Fact::Repeated(Retry { serial, index, done_by, again: false }) = event.fact else {
+        return false;
+    };
+    let Some(node) = run.cluster().and_then(|it| it.node(event.node?)) else { return false };
+    let Some(Payload::Command(bytes)) = node.log().entry(index).map(|it| it.payload) else {
+        return false;
+    };
+    let session = SessionEntry { number: serial.number, by: done_by };
+    node.store().last_applied_for(serial.client) == Some(session)
+        && matches!(decode_command(bytes), Ok(Command::Get { .. }))
+}
+
 /// Whether the ticks that an event counts may differ from those of the global clock. `None` if it counts none.
 fn has_own_ticks(event: &ClusterEvent, run: &dyn Circumstances) -> Option<bool> {
     let ticks_passed = match event.fact {
@@ -198,6 +213,9 @@ fn main_clause(
         }
         Fact::Restarted { .. } if is_restart_after_wipe(event, run.events_before(event.id)) => {
             Some(format!("restart{} with an empty disk", wording.s))
+        }
+        Fact::Repeated(Retry { index, .. }) if is_repeated_read(event, run) => {
+            Some(format!("{} the read in {} again", wording.does, wording.entries(index, index)))
         }
         Fact::Written { .. } => DiskWrite::of(event, run, wording)
             .map(|write| format!("{} writing {} to disk", wording.is, write.content)),
@@ -280,6 +298,9 @@ fn reason_in(
             let known = known_leader(leader);
             format!("only a leader answers reads while followerreads is off, and {known}")
         }
+        Fact::Repeated(Retry { done_by, .. }) if is_repeated_read(event, run) => {
+            format!("#{done_by} had the same serial number, but results are not kept")
+        }
         Fact::Asked { request, .. } if run.request(request).is_some() => {
             format!("a client sent this request ({request})")
         }
@@ -339,7 +360,7 @@ fn follow_up(
             Some(format!("because {because}, and #{} was no longer in {from}'s log", end.next()))
         }
         // The event does not say which command was applied, but the session does until the client's next one.
-        Fact::Repeated(Retry { serial, index, done_by, .. }) => {
+        Fact::Repeated(Retry { serial, index, done_by, .. }) if !is_repeated_read(event, run) => {
             let session = run.cluster()?.node(event.node?)?.store().last_applied_for(serial.client);
             let applied = describe_session(serial, session.filter(|it| it.by == done_by)?);
             Some(format!("because #{index} is c{}:{}, and {applied}", serial.client, serial.number))

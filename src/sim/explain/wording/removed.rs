@@ -112,6 +112,14 @@ impl<'a> Deletion<'a> {
         self.run.is_safe() && self.run.is_uncommitted(self.first.position())
     }
 
+    /// The warning that the server has deleted a committed entry, as a clause.
+    pub(crate) fn committed_clause(&self) -> Option<String> {
+        let is_committed = self.run.is_committed_by(self.first.position(), self.removal.term);
+        (is_committed && !self.is_loss()).then(|| {
+            format!("the deleted #{} was committed, so this must never happen", self.first.index)
+        })
+    }
+
     /// Why the entries are gone, as a clause.
     pub(crate) fn reason(&self) -> String {
         self.reasons().join(", and ")
@@ -126,17 +134,17 @@ impl<'a> Deletion<'a> {
                 return vec![format!("{subject} not on disk yet at the crash")];
             }
             RemovalCause::DiskFault => return vec![format!("the disk did not keep {object}")],
-            RemovalCause::RuleOff => return vec!["a rule of Raft was switched off".to_owned()],
+            RemovalCause::RuleOff => "a rule of Raft was switched off".to_owned(),
             RemovalCause::Snapshot(_) => "the leader's snapshot replaced the log".to_owned(),
             RemovalCause::Conflict => format!("the leader's #{} was different", self.first.index),
         };
-        match self.removal.cause {
-            _ if !self.was_never_committed() => vec![cause],
-            // Name the snapshot first, or the user would assume the usual cause: a conflict with an append.
-            RemovalCause::Snapshot(_) => {
-                vec![cause, format!("the old {}", self.never_committed_clause())]
-            }
-            _ => vec![format!("{subject} never committed"), cause],
+        if let Some(warning) = self.committed_clause() {
+            vec![warning, cause]
+        } else if self.was_never_committed() {
+            // That makes the deletion harmless, but is not its cause: the server cannot know it.
+            vec![cause, format!("the old {}", self.never_committed_clause())]
+        } else {
+            vec![cause]
         }
     }
 
@@ -208,5 +216,13 @@ pub(super) fn phrase(
         return Some(format!("delete{} {}", wording.s, wording.entries(first, last)));
     };
     let verb = if deletion.is_loss() { "lose" } else { "delete" };
-    Some(format!("{verb}{} {}", wording.s, deletion.named_with_term(wording)))
+    let mut name = deletion.named_with_term(wording);
+    if deletion.committed_clause().is_some() {
+        name = if deletion.is_single() {
+            format!("the committed {name}")
+        } else {
+            format!("{name}, including the committed #{}", deletion.first.index)
+        };
+    }
+    Some(format!("{verb}{} {name}", wording.s))
 }

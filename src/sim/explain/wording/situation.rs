@@ -333,8 +333,7 @@ fn describe_conflict(
         Naming::Commands => describe_suffix(context.run, log, first),
         Naming::Indexes => entries(first, log.last_index()),
     };
-    let verb = if first == log.last_index() { "was" } else { "were" };
-    Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
+    Some(format!("{follower}'s {entries} must go: the terms conflict."))
 }
 
 fn describe_copied(

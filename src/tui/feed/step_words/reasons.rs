@@ -61,6 +61,9 @@ impl<'a> StepWords<'a> {
         };
         let event = main.event;
         if let Some(deletion) = Deletion::by_event(self.context.simulation, event) {
+            if let Some(warning) = deletion.committed_clause() {
+                return Some(CitedReason::citing(warning, Some("§5.4")));
+            }
             if main.is_explained {
                 let text = deletion.never_committed_clause();
                 return deletion.was_never_committed().then(|| CitedReason::plain(text));

@@ -52,7 +52,7 @@ impl<'a> Described<'a> {
 
 /// Judges which entries a text says must go, and returns the text with only the first of them: `s1's #2 must go.`
 pub fn check_doomed(text: &str, run: &Run) -> Result<String, String> {
-    let Some((start, rest)) = text.split_once(" never committed, and must go") else {
+    let Some((start, rest)) = text.split_once(" must go: the terms conflict") else {
         return Ok(text.to_owned());
     };
     let (server, entries) = start.split_once("'s ").expect("it names a server");
@@ -65,8 +65,15 @@ pub fn check_doomed(text: &str, run: &Run) -> Result<String, String> {
 
 /// Splits Now's text into the sentences about deletions, and those about the situation. Either may be empty.
 pub fn split_off_past(text: &str) -> (&str, &str) {
-    const REASONS: [&str; 6] =
-        ["It was ", "They were ", "The leader's ", "The disk ", "The old ", "A rule "];
+    const REASONS: [&str; 7] = [
+        "It was ",
+        "They were ",
+        "The leader's ",
+        "The deleted ",
+        "The disk ",
+        "The old ",
+        "A rule ",
+    ];
     let is_deletion =
         |sentence: &str| sentence.contains(" deleted ") || sentence.contains(" lost ");
     let (first, rest) = text.split_once(". ").unwrap_or((text, ""));
