@@ -8,6 +8,7 @@ pub(crate) mod next_message;
 pub(super) mod outlook;
 pub(super) mod pages;
 pub(super) mod quiz;
+pub(super) mod request_start;
 pub(crate) mod scenes;
 pub mod surprises;
 mod term_rise;

@@ -10,6 +10,7 @@ use crate::session::parts::facts::facts_of;
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
 use crate::sim::cluster::{ClusterEvent, ClusterView};
 use crate::sim::explain::Facts;
+use crate::sim::explain::facts::reads::reads_held_by;
 use crate::sim::history::TravelError;
 use crate::sim::play::run::Run;
 use thiserror::Error;
@@ -73,7 +74,7 @@ pub(in crate::session) struct MessageSearch<P> {
     server: NodeId,
     /// How many ticks the search goes on after the first skipped reply.
     patience_ticks: u64,
-    /// Whether the server counts even a reply that acknowledges nothing new: for a read, or for check-quorum.
+    /// Whether the server counts even a reply that acknowledges no new entry: for a read, a lease or check-quorum.
     counts_replies: bool,
     first_reply_tick: Option<Tick>,
     reply_count: u64,
@@ -84,8 +85,9 @@ pub(in crate::session) struct MessageSearch<P> {
 impl<P> MessageSearch<P> {
     pub fn new(server: NodeId, facts: &Facts<'_>) -> Self {
         let patience_ticks = facts.round_ticks();
-        let has_read = facts.view.node(server).is_some_and(|node| node.reads().next().is_some());
-        let counts_replies = has_read || facts.view.setup().node.checks_quorum();
+        let view = facts.view;
+        let has_read = view.node(server).is_some_and(|it| reads_held_by(view, it).next().is_some());
+        let counts_replies = has_read || view.setup().node.checks_quorum();
         Self {
             server,
             patience_ticks,

@@ -12,6 +12,7 @@ use super::look_ahead::OFFER_STEPS_MAX;
 use super::milestones::{Milestones, NoMilestone};
 use super::narrator::Narrator;
 use super::next_message::{Destination, NoMessage, count_steps};
+use super::request_start::RequestMessages;
 use crate::raft::ids::{NodeId, Tick};
 use crate::session::parts::chaos::Chaos;
 use crate::session::parts::following::Servers;
@@ -203,6 +204,13 @@ impl<'a> Outlook<'a> {
             && self.attempt().is_none()
             && narrator.goal_ahead().is_none()
             && narrator.can_return_to_story()
+    }
+
+    pub(in crate::session) fn count_steps_to_request(
+        self,
+        messages: &RequestMessages,
+    ) -> Option<u64> {
+        messages.count_steps(self.trial_copy(), self.chaos.cloned())
     }
 
     /// Copies the current run for trying out an action. Wakes the copy's servers if a real action would wake them.

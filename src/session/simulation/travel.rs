@@ -3,6 +3,8 @@
 use super::Simulation;
 
 use crate::raft::ids::Tick;
+use crate::session::queries::look_ahead::STEPS_MAX;
+use crate::session::queries::request_start::RequestMessages;
 use crate::sim::cluster::Action;
 use crate::sim::history::travel::Stop;
 use crate::sim::history::{BranchId, History, Moment, Remark, ReturnMark, TravelError};
@@ -43,6 +45,25 @@ impl Simulation {
     /// Goes forward by one event, along the known path or by a new action.
     pub fn step_forward(&mut self) -> Result<(), TravelError> {
         self.go_forward(Stop::Event, Action::Step(1))
+    }
+
+    /// Like [`Self::step_forward`], but passes over the idle traffic that arrives before a request's first message.
+    pub(crate) fn step_to_request(&mut self) -> Result<(), TravelError> {
+        let Some(messages) = RequestMessages::of(self.view()) else { return self.step_forward() };
+        if !self.outlook().replays_known_path() {
+            let count = self.outlook().count_steps_to_request(&messages);
+            self.queue_action(Action::Step(count.unwrap_or(1)));
+            return Ok(());
+        }
+        let mut destination = None;
+        self.history.visit_steps_ahead(STEPS_MAX, |moment, events| {
+            destination = messages.is_worth_showing(events).then_some(moment);
+            destination.is_some()
+        })?;
+        match destination {
+            Some(moment) => self.go_to(moment),
+            None => self.step_forward(),
+        }
     }
 
     /// Makes the next steps quick to replay.

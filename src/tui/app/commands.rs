@@ -89,9 +89,11 @@ impl App {
         if statements.iter().any(is_step) {
             self.ui.stepping.leave_milestones();
         }
+        if let Some(action) = statements.iter().rev().find_map(|it| it.what.action()) {
+            presenter::start_clock_in_lecture(self, action);
+        }
         let is_typed = true;
         self.simulation.queue_statements(statements, is_typed);
-        presenter::start_clock_in_lecture(self);
     }
 
     /// Closes the menu or the help, and runs the action of one of its lines.

@@ -2,6 +2,7 @@
 
 use super::Pane;
 use crate::raft::ids::NodeId;
+use crate::sim::history::Moment;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Selection {
@@ -9,6 +10,8 @@ pub struct Selection {
     follows_leader: bool,
     /// The server that was selected before the command that is now running.
     server_before_work: Option<NodeId>,
+    /// The moment at which the user last selected a server by its number.
+    chosen_at: Option<Moment>,
     focus: Pane,
     is_on_entry: bool,
     is_text_focused: bool,
@@ -20,6 +23,7 @@ impl Default for Selection {
             server: NodeId(1),
             follows_leader: true,
             server_before_work: None,
+            chosen_at: None,
             focus: Pane::default(),
             is_on_entry: false,
             is_text_focused: true,
@@ -56,6 +60,14 @@ impl Selection {
         let fallback = self.server_before_work.unwrap_or(self.server);
         self.server = leader.unwrap_or(fallback);
         self.server_before_work = is_working.then_some(fallback);
+    }
+
+    pub(crate) fn chosen_at(&self) -> Option<Moment> {
+        self.chosen_at
+    }
+
+    pub(crate) fn set_chosen_at(&mut self, moment: Moment) {
+        self.chosen_at = Some(moment);
     }
 
     pub fn follows_leader(&self) -> bool {

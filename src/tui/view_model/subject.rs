@@ -72,6 +72,17 @@ impl<'a> FrameSubject<'a> {
         }
     }
 
+    /// Whether a message in flight is the subject, or was sent in the subject's step.
+    pub(crate) fn shows_in_flight(self, message: MessageNumber) -> bool {
+        match self {
+            Self::Message(it) if !it.has_arrived => it.flight.number == message,
+            Self::Message(SubjectMessage { events, .. }) | Self::Step(events) => events
+                .iter()
+                .any(|it| matches!(it.fact, Fact::Sent { number, .. } if number == message)),
+            Self::Lost(..) | Self::Other => false,
+        }
+    }
+
     /// Like [`Self::link`], but a reply gives the link of the request that it answers.
     pub(super) fn request_link(self) -> Option<(NodeId, NodeId)> {
         let (from, to) = self.link()?;

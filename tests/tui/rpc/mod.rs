@@ -2,6 +2,7 @@
 
 mod predictions;
 mod random;
+mod requests;
 
 use crate::support::window::TestWindow;
 use granary::tui::toolkit::theme::{Palette, Theme};

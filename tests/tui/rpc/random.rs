@@ -388,6 +388,10 @@ fn every_delivery_is_shown_with_the_real_values_and_the_real_reply() {
                     _ => action,
                 };
                 run(&mut window, &action.replace("NODE", &format!("s{}", rng.range(1..=nodes))));
+                if ["submit", "read", "remove"].iter().any(|verb| action.starts_with(verb)) {
+                    // The first step after a request passes over idle traffic. Stop just before its last message.
+                    window.keys("e E");
+                }
             }
             for pattern in check_step(&mut window, seed) {
                 unchecked.remove(pattern);

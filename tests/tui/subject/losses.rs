@@ -132,7 +132,12 @@ fn every_pane_shows_the_message_that_was_lost() {
         for _ in 0..70 {
             let server = rng.range(1..=servers);
             if rng.percent(15) {
-                window.line(&pick(&mut rng, &ACTIONS).replace("NODE", &format!("s{server}")));
+                let action = pick(&mut rng, &ACTIONS).replace("NODE", &format!("s{server}"));
+                window.line(&action);
+                if action.contains("submit") {
+                    // The first step after a request passes over idle traffic. Stop just before its last message.
+                    window.keys("e E");
+                }
             }
             let before = window.view().last_event();
             window.keys(&if rng.percent(20) { format!("{server} d d") } else { "e".to_owned() });

@@ -183,7 +183,7 @@ pub enum AckIgnoreReason {
     NewerTerm,
     /// The node does not lead.
     NotLeading,
-    /// The reply acknowledges nothing new.
+    /// The reply acknowledges no new entry. It may still confirm a read, or renew a lease.
     Known,
     /// The reply rejects an outdated append: `nextIndex` has changed since, or the append was from an earlier term.
     Overtaken,
@@ -199,7 +199,7 @@ impl AckIgnoreReason {
             Self::OldTerm => format!("the reply is from a lower term, {term}"),
             Self::NewerTerm => format!("the reply is from a higher term, {term}"),
             Self::NotLeading => wording.of("it does not lead", "they do not lead").to_owned(),
-            Self::Known => format!("{from} acknowledges nothing new"),
+            Self::Known => format!("{from} acknowledges no new entry"),
             Self::Overtaken => format!("{from}'s rejection seems to be out of date"),
             Self::Installing => {
                 format!("it has sent {from} a snapshot, and is still waiting for the reply to that")

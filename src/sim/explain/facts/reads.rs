@@ -149,6 +149,17 @@ pub(crate) fn reads_held_by<'a>(
     })
 }
 
+/// The rounds of heartbeats that a leader waits for, each with its read.
+pub(crate) fn awaited_rounds<'a>(
+    view: ClusterView<'a>,
+    leader: NodeView<'a>,
+) -> impl Iterator<Item = (u64, RequestId)> {
+    reads_held_by(view, leader).filter_map(|(read, hold)| match hold {
+        ReadHold::Round { round, .. } => Some((round, read)),
+        _ => None,
+    })
+}
+
 /// A leader cannot get a lease, because the shortest round trip to a majority takes at least as many ticks as one lasts.
 pub(crate) struct TooSlowForLease {
     pub(crate) leader: NodeId,
@@ -198,11 +209,8 @@ impl Confirmation {
         };
         let follower = event.node?;
         let leader = view.node(to).filter(|it| it.hard_state().term == term)?;
-        let rounds = reads_held_by(view, leader).filter_map(|(_, hold)| match hold {
-            ReadHold::Round { round, .. } if round <= answered => Some(round),
-            _ => None,
-        });
-        let awaited_round = rounds.max()?;
+        let rounds = awaited_rounds(view, leader).map(|(round, _)| round);
+        let awaited_round = rounds.filter(|round| *round <= answered).max()?;
         let is_lacking = leader.raft()?.round_tally(awaited_round).uncounted().contains(follower);
         (is_lacking && view.message_in_flight(number).is_some()).then_some(Self {
             follower,

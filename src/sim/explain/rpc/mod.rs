@@ -2,13 +2,14 @@
 //!
 //! Every outcome comes from the step's events. The cluster before and after the step only supplies values that no event
 //! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, [`messages`] the arguments,
-//! and [`losses`] a message that never arrived.
+//! [`rounds`] the confirmations for reads and leases, and [`losses`] a message that never arrived.
 
 mod hints;
 mod losses;
 mod messages;
 mod replies;
 mod requests;
+mod rounds;
 mod row;
 
 use super::wording::{Circumstances, explain_in};
@@ -190,6 +191,7 @@ impl Delivery<'_> {
         if !self.envelope.message.kind().is_reply() {
             rows.extend(hints::jump_row(self));
         }
+        rows.extend(rounds::heartbeat_row(self));
         rows.extend(self.term_row(Importance::Change));
         let steps = match &self.envelope.message {
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {

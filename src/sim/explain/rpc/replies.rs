@@ -1,7 +1,7 @@
 //! Describes how a reply changes a candidate's votes, or a leader's `nextIndex`, `matchIndex` and `commitIndex`.
 
 use super::Importance::{Change, Decisive, Detail, Routine};
-use super::{Delivery, RpcRow, hints};
+use super::{Delivery, RpcRow, hints, rounds};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::event::words::nodes;
 use crate::raft::node::event::{AckIgnoreReason, StepDown};
@@ -65,7 +65,7 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     let (old_next, old_match) = next_and_match(delivery.before, follower)?;
     let mut new_match = old_match;
     let mut backed_off_to = None;
-    let mut rows = Vec::new();
+    let mut rows: Vec<_> = rounds::reply_rows(delivery).collect();
     let (verdict, verdict_event) = delivery.decisions().next()?;
     match verdict {
         Event::MatchAdvanced { to, .. } => new_match = to,
@@ -78,7 +78,8 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
             rows.extend(hints::jump_row(delivery));
         }
         Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
-            rows.push(RpcRow::new(Decisive, step.explain(verdict_event).because));
+            let importance = if rows.is_empty() { Decisive } else { Routine };
+            rows.push(RpcRow::new(importance, step.explain(verdict_event).because));
         }
         Event::SnapshotSent { .. } => rows.push(step.sentence_row(verdict_event, Decisive)),
         _ => return None,

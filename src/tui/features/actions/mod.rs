@@ -141,8 +141,8 @@ pub(crate) fn start_action(app: &mut App, action: Action) -> KeyResult {
     if time_travel::would_fork(app, action.clone()) {
         app.ui.status.say(NEW_BRANCH);
     }
+    presenter::start_clock_in_lecture(app, &action);
     app.simulation.queue_action(action);
-    presenter::start_clock_in_lecture(app);
     Ok(())
 }
 

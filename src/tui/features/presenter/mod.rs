@@ -4,6 +4,7 @@ pub(crate) mod keys;
 pub(crate) mod scenes;
 pub(crate) mod state;
 
+use crate::sim::cluster::action::{Action, NetworkAction};
 use crate::tui::state::App;
 use crate::tui::view_model::{KeyRefusal, KeyResult};
 
@@ -36,9 +37,16 @@ fn say_how_to_enlarge(app: &mut App) {
     app.ui.status.say(format!("Enlarge the {font} until this line fills the window. V: all keys."));
 }
 
-/// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect.
-pub(crate) fn start_clock_in_lecture(app: &mut App) {
-    if app.frame.log_space().is_lecture {
+/// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect. A lecturer
+/// who steps, or handles single messages, keeps control of the time.
+pub(crate) fn start_clock_in_lecture(app: &mut App, action: &Action) {
+    let is_by_hand = matches!(
+        action,
+        Action::Step(_)
+            | Action::Message(..)
+            | Action::Network(NetworkAction::Hold(_) | NetworkAction::Release(_))
+    );
+    if app.frame.log_space().is_lecture && !is_by_hand && !app.ui.stepping.is_stepping() {
         app.ui.clock.start();
     }
 }

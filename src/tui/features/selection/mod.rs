@@ -35,10 +35,13 @@ pub(crate) fn follow_message(app: &mut App) {
 }
 
 /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
-/// Prefers, in this order: a receiver that is up, an append, the selected receiver, a sender that the user has
-/// selected, the newest append, and the earliest arrival.
+/// Prefers, in this order: a message that the frame is about, a receiver that is up, an append, the selected receiver,
+/// a sender that the user has selected, the newest append, and the earliest arrival.
 pub(crate) fn best_message_row(app: &App) -> Option<usize> {
     let cluster = app.simulation.view();
+    // A user who has just selected a server means that server's messages.
+    let has_just_selected = app.ui.selection.chosen_at() == Some(app.simulation.history().here());
+    let subject = app.view().subject().filter(|_| !has_just_selected);
     let priority = |(row, flight): &(usize, &InFlight)| {
         let to = flight.envelope.to;
         let is_up = cluster.node(to).is_some_and(NodeView::is_up);
@@ -47,6 +50,7 @@ pub(crate) fn best_message_row(app: &App) -> Option<usize> {
         let is_from_selected =
             !app.ui.selection.follows_leader() && flight.envelope.from == app.ui.selection.server();
         (
+            subject.is_some_and(|it| it.shows_in_flight(flight.number)),
             is_up,
             is_append,
             to == app.ui.selection.server(),
@@ -85,6 +89,7 @@ pub(crate) fn select_server_by_number(app: &mut App, number: u8) -> KeyResult {
     }
     let exists = app.ui.selection.select(node, node_count);
     if exists {
+        app.ui.selection.set_chosen_at(app.simulation.history().here());
         app.ui.selection.set_text_focused(false);
         // Make Enter open that server, not a row of another pane.
         app.ui.selection.focus_pane(Pane::Logs);

@@ -119,7 +119,7 @@ impl SteppingState {
         [None, stepping.selected, lost].contains(&selected).then_some(report)
     }
 
-    pub(super) fn is_stepping(&self) -> bool {
+    pub(crate) fn is_stepping(&self) -> bool {
         self.stepping.is_some()
     }
 

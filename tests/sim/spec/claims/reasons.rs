@@ -64,7 +64,7 @@ const REASONS: &[(&str, Judge)] = &[
     ("has a higher term", |it, _| it.changes_term()),
     ("ignores", |it, _| it.changes_nothing()),
     ("does not count", |it, _| it.after.votes().difference(it.before.votes()).is_empty()),
-    ("acknowledges nothing new", |it, _| it.keeps(NodeView::match_index)),
+    ("acknowledges no new entry", |it, _| it.keeps(NodeView::match_index)),
     ("rejection seems to be out of date", |it, _| {
         it.rejection().is_some() && it.keeps(NodeView::next_index)
     }),
