@@ -16,9 +16,6 @@ impl App {
         self.prepare_for(input);
         let is_too_small =
             self.frame.screen_size().is_some() && self.frame.size_class() == SizeClass::TooSmall;
-        if matches!(input, Input::Key(_) | Input::Paste(_) | Input::Wheel { .. }) {
-            self.recent_input.forget_click();
-        }
         match input {
             Input::Key(key) if is_too_small => self.press_while_too_small(*key),
             Input::Paste(_) | Input::Click { .. } | Input::Wheel { .. } if is_too_small => {}

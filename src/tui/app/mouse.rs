@@ -1,13 +1,22 @@
 //! Clicks and the mouse wheel, on the key hints and on the panes.
+//!
+//! A click presses a key only if the user has had time to see that key. One that comes sooner than [`SEEN_MIN`] after
+//! the previous click, or after a question, a task or an alarm has appeared, may be meant for what was there before.
 
 use crate::tui::features::lesson::clicks::{self, ClickEffect};
+use crate::tui::features::lesson::{self, questions};
 use crate::tui::features::{navigation, role_play, selection, time_travel};
+use crate::tui::screen::bars::footer;
 use crate::tui::screen::panes;
 use crate::tui::state::{App, Click, Pane};
+use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pace::SEEN_MIN;
+use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::Target;
+use crate::tui::view_model::keymap;
 use crate::tui::view_model::sheet::Sheet;
+use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
 /// How far the mouse wheel scrolls.
@@ -19,38 +28,89 @@ impl App {
     /// Presses the keys that are shown at this position, in the footer or in a pane. Returns whether the click is used up.
     pub(crate) fn click_key_hint(&mut self, position: Position) -> bool {
         let keys = panes::keys_at(&self.view(), self.frame.layout(), position);
-        let click = Click { position, at: self.now, key: keys.first().copied() };
-        // If the previous click found something else in this place, this one may still be meant for that.
-        let displaced = self.recent_input.record_click(click).filter(|previous| {
-            let is_near = previous.position.x.abs_diff(position.x) <= FINGER_WIDTH;
-            is_near && previous.position.y == position.y && previous.key != click.key
-        });
+        let key = keys.first().copied();
+        let effect = key.map(|key| clicks::effect_of(self, key, position));
+        let previous = self.recent_input.take_click().filter(|it| self.is_recent(it.at));
+        let mut click =
+            Click { position, at: self.now, footer: self.footer_text(), key, has_pressed: false };
 
-        let Some(key) = click.key else {
+        let is_too_soon = match (&previous, key) {
+            (Some(previous), Some(key)) => {
+                effect != Some(ClickEffect::Press) || !self.may_follow(previous, &click, key)
+            }
+            // Quick clicks may select one thing after another.
+            (Some(previous), None) => previous.key.is_some() || self.is_on_moment(position),
+            (None, Some(_)) => self.has_just_interrupted(),
+            (None, None) => false,
+        };
+        if previous.is_some() {
+            lesson::note_held_key(self);
+        }
+        if is_too_soon {
+            // The wait begins again, so no series of quick clicks gets through.
+            self.recent_input.record_click(click);
+            return true;
+        }
+
+        let Some(effect) = effect else {
             // Ask first, because the status line may be the cover.
             let is_covered = position.y < self.frame.layout().footer.y
                 && panes::is_covered(&self.view(), self.frame.layout(), position);
             self.ui.status.clear();
+            self.recent_input.record_click(click);
             return is_covered;
         };
-        let effect = clicks::effect_of(self, key, position);
-        if let Some(previous) = displaced.filter(|_| effect != ClickEffect::Press)
-            && self.now < previous.at.saturating_add(SEEN_MIN)
-        {
-            self.recent_input.record_click(Click { at: self.now, ..previous });
-            return true;
-        }
+        click.has_pressed = effect == ClickEffect::Press;
+        self.recent_input.record_click(click);
         match effect {
-            ClickEffect::Score if displaced.is_some() => {}
             ClickEffect::Press | ClickEffect::Score => {
+                clicks::deselect_covered_answer(self);
                 for key in keys {
                     self.press(key);
                 }
             }
             ClickEffect::Select(answer) => clicks::select_answer(self, answer),
+            ClickEffect::Ask(key, request) => clicks::ask_to_confirm(self, key, request),
             ClickEffect::Refuse(reason) => self.ui.status.say(reason),
         }
         true
+    }
+
+    /// Whether a click may press its key right after another click. It may repeat a key that only steps, or go to
+    /// another part of a footer that the other click has not changed.
+    fn may_follow(&self, previous: &Click, click: &Click, key: Key) -> bool {
+        if previous.key == click.key {
+            let binding = keymap::topmost_binding(key, &self.view());
+            return previous.has_pressed && binding.is_some_and(|(it, _)| it.only_steps());
+        }
+        click.position.y == self.frame.layout().footer.y
+            && click.position.x.abs_diff(previous.position.x) > FINGER_WIDTH
+            && click.footer == previous.footer
+    }
+
+    fn has_just_interrupted(&self) -> bool {
+        questions::has_just_appeared(self)
+            || self.ui.alarm.raised_at().is_some_and(|at| self.is_recent(at))
+    }
+
+    fn is_recent(&self, time: u64) -> bool {
+        self.now < time.saturating_add(SEEN_MIN)
+    }
+
+    fn is_on_moment(&self, position: Position) -> bool {
+        let hit = panes::hit(&self.view(), self.frame.layout(), position);
+        matches!(hit, Some((_, Some(Target::Moment(_)))))
+    }
+
+    fn footer_text(&self) -> String {
+        let layout = self.frame.layout();
+        if layout.footer.is_empty() {
+            return String::new();
+        }
+        let mut buffer = Buffer::empty(layout.area);
+        footer::draw(&self.view(), layout, &mut buffer);
+        let is_styled = false;
+        line(&buffer, layout.footer.y, is_styled)
     }
 
     /// Scrolls a text by all the rows that are in view, if its `Down more` is at this position. Returns whether it is.

@@ -8,7 +8,7 @@ use ratatui::layout::Position;
 pub(crate) struct RecentInput {
     /// The last key, and when it was pressed.
     key: Option<(Key, u64)>,
-    /// The last input, if it was a click.
+    /// The last click.
     click: Option<Click>,
     /// The arrow key, if the last key press was an arrow that stepped.
     stepping_arrow: Option<Key>,
@@ -27,13 +27,17 @@ pub(crate) struct KeyPress {
     pub(crate) is_held: bool,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Click {
     pub(crate) position: Position,
     /// When it came, on the window's clock.
     pub(crate) at: u64,
-    /// The key that the user aimed at, if any.
+    /// The text of the footer before the click.
+    pub(crate) footer: String,
+    /// The key that was shown at its position, if any.
     pub(crate) key: Option<Key>,
+    /// It pressed that key, and the key needed no confirmation.
+    pub(crate) has_pressed: bool,
 }
 
 impl RecentInput {
@@ -57,14 +61,13 @@ impl RecentInput {
         })
     }
 
-    /// Returns the previous click.
-    pub(crate) fn record_click(&mut self, click: Click) -> Option<Click> {
+    pub(crate) fn record_click(&mut self, click: Click) {
         self.stepping_arrow = None;
-        self.click.replace(click)
+        self.click = Some(click);
     }
 
-    pub(crate) fn forget_click(&mut self) {
-        self.click = None;
+    pub(crate) fn take_click(&mut self) -> Option<Click> {
+        self.click.take()
     }
 
     pub(crate) fn has_stepped_by_arrow(&self) -> bool {

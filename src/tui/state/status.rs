@@ -6,6 +6,7 @@
 //! The next key removes the line. Without a key, it is removed when it may no longer be true, unless it is a warning.
 
 use crate::raft::ids::NodeId;
+use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::columns;
 
 /// The time to notice a status line, and to read each of its columns, in microseconds.
@@ -35,6 +36,8 @@ pub(crate) enum StatusTopic {
     ImpossibleLogs,
     /// The answers about some logs are being computed.
     Analysis,
+    /// While this line is shown, a second click on this key confirms the first.
+    ClickAgain(Key),
 }
 
 /// When a status line is out of date.
@@ -98,6 +101,10 @@ impl Status {
 
     pub(crate) fn warn_about(&mut self, topic: StatusTopic, text: String) {
         self.line = Some(StatusLine::warning(text, Some(topic)));
+    }
+
+    pub(crate) fn text_mut(&mut self) -> Option<&mut String> {
+        self.line.as_mut().map(|line| &mut line.text)
     }
 
     pub fn clear(&mut self) {

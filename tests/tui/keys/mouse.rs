@@ -172,3 +172,84 @@ fn a_click_on_down_more_scrolls_the_welcome_text_and_presses_no_key_below_it() {
     }
     window.sees("There is no leader yet");
 }
+
+fn click_after(window: &mut TestWindow, milliseconds: u64, (column, row): (u16, u16)) {
+    window.layout();
+    window.app.now += milliseconds * 1000;
+    window.app.update(&Input::Click { column, row });
+    window.finish_work();
+}
+
+/// What a click can change, apart from the selection and the status line.
+fn outcome(window: &mut TestWindow) -> impl PartialEq + std::fmt::Debug + use<> {
+    window.layout();
+    let (ui, simulation) = (&window.app.ui, &window.app.simulation);
+    let typed = ui.prompt.get().map(|prompt| prompt.text().to_owned());
+    (simulation.history().here(), ui.top_pane(), ui.clock.is_running(), typed)
+}
+
+#[test]
+fn a_double_click_does_what_one_click_does_unless_it_is_on_a_key_that_steps() {
+    let steps = ["s tick", "s  tick", "e step", "n next", "b back", "J follow", "s  repeat"];
+    let mut doubled = 0;
+    for (index, keys) in ["", "2 x", "s s u", "A", "L", "!", "B", "?", "v"].into_iter().enumerate()
+    {
+        let mut start = elected().sized(120, 30);
+        start.app.preferences.in_browser = index.is_multiple_of(2);
+        let shown = start.keys(keys).shown();
+        let footer = shown.lines().last().expect("there is a footer");
+        let cells = (0..30).flat_map(|row| (0..120).map(move |column| (column, row)));
+        for (column, row) in cells.filter(|(column, row)| *row == 29 || column % 15 == 5) {
+            let mut window = TestWindow { app: start.app.clone(), size: start.size };
+            click_after(&mut window, 1000, (column, row));
+            let once = outcome(&mut window);
+            click_after(&mut window, [50, 150, 400][usize::from(column + row) % 3], (column, row));
+            let is_on = |hint: &&str| {
+                let start = footer.find(hint).filter(|_| row == 29);
+                start.is_some_and(|at| {
+                    (at.saturating_sub(2)..at + hint.len()).contains(&column.into())
+                })
+            };
+            if outcome(&mut window) != once {
+                assert!(steps.iter().any(is_on), "at {column}, {row}:\n{shown}");
+                doubled += 1;
+            }
+        }
+    }
+    assert!(doubled > 20, "keys that step are pressed twice");
+}
+
+#[test]
+fn a_quick_click_presses_another_key_only_if_that_was_there_before() {
+    let mut window = elected();
+    let [tick, crash] = ["s tick", "x crash s1"].map(|words| window.position_of(words));
+    click_after(&mut window, 1000, tick);
+    click_after(&mut window, 300, crash);
+    window.sees("r restart s1");
+
+    let mut window = elected().sized(120, 30);
+    let close = window.click_on("L lessons").position_of("Esc close");
+    click_after(&mut window, 300, close);
+    window.sees("Lessons and plays");
+}
+
+#[test]
+fn a_click_does_not_act_on_an_alarm_that_has_only_just_appeared() {
+    let mut window = TestWindow::of(3);
+    window.line("break majority; isolate s1; elect s1; elect s2; settle").layout();
+    assert!(window.app.ui.alarm.is_open());
+    let before = outcome(&mut window);
+    click_after(&mut window, 100, (2, 23));
+    assert_eq!(outcome(&mut window), before);
+    click_after(&mut window, 1000, (2, 23));
+    assert_ne!(outcome(&mut window), before);
+}
+
+#[test]
+fn a_click_on_the_blank_part_of_the_footer_does_nothing() {
+    let mut window = elected().sized(200, 50);
+    let (help, row) = window.position_of("? help");
+    assert_covers(&mut window, row..row + 1, help - 20..help - 2);
+    click_after(&mut window, 1000, (help - 10, row));
+    assert_eq!(window.app.ui.top_pane(), None);
+}

@@ -24,6 +24,8 @@ const SIZES: [(u16, u16); 10] = [
 ];
 /// The times between the taps of a double tap, in milliseconds.
 const TAP_INTERVALS: [u64; 3] = [60, 400, 1500];
+/// The same for taps that are too quick to be two decisions.
+const QUICK_INTERVALS: [u64; 3] = [50, 150, 400];
 
 /// A question, and the page before it.
 struct Case {
@@ -142,25 +144,15 @@ fn reading_lines(
 }
 
 #[test]
-fn no_click_on_any_cell_answers_and_only_the_keys_for_it_skip() {
+fn no_click_on_any_cell_answers_or_skips() {
     for case in cases(short_or_long(20, 1), 1) {
         let mut question = copy(&case.question);
         let shown = question.shown();
-        let footer = shown.lines().last().expect("there is a footer");
         let (width, height) = question.size;
-        let is_on = |hint: &str, (column, row): (u16, u16)| {
-            let start = footer.find(hint).filter(|_| row == height - 1);
-            start.is_some_and(|start| (start - 2..start + hint.len()).contains(&column.into()))
-        };
         for cell in (0..height).flat_map(|row| (0..width).map(move |column| (column, row))) {
             let mut window = copy(&question);
             tap(&mut window, cell, 0);
-            let outcome = case.outcome(&window);
-            let may_skip = is_on("n skip", cell) || is_on(". next line", cell);
-            assert!(
-                outcome == Outcome::Open || (may_skip && outcome == Outcome::Skipped),
-                "{outcome:?} at {cell:?}:\n{shown}"
-            );
+            assert_eq!(case.outcome(&window), Outcome::Open, "at {cell:?}:\n{shown}");
         }
     }
 }
@@ -179,8 +171,12 @@ fn two_clicks_on_a_row_submit_the_answer_that_is_shown_there_and_every_answer_ca
             for row in 0..question.size.1 - 1 {
                 let mut window = copy(&question);
                 tap(&mut window, (column, row), 1000);
-                window.layout();
-                tap(&mut window, (column, row), 200);
+                for interval in QUICK_INTERVALS.into_iter().chain([400]) {
+                    window.layout();
+                    tap(&mut window, (column, row), interval);
+                    assert_eq!(case.outcome(&window), Outcome::Open, "row {row}:\n{shown}");
+                }
+                tap(&mut window, (column, row), 1000);
                 let answer = lines.iter().find(|line| line.0 == row).and_then(|line| line.2);
                 assert_eq!(
                     case.outcome(&window),
@@ -228,9 +224,14 @@ fn the_second_tap_of_a_double_tap_in_the_footer_never_scores() {
                 window.layout();
                 let turn = index + usize::from(column);
                 let slipped = (column + [0, 1, 2][turn / 3 % 3]).min(width - 1);
-                tap(&mut window, (slipped, height - 1), TAP_INTERVALS[turn % TAP_INTERVALS.len()]);
+                let interval = TAP_INTERVALS[turn % TAP_INTERVALS.len()];
+                let confirms_skip = interval > 1000 && window.status_line().contains("click again");
+                tap(&mut window, (slipped, height - 1), interval);
+                let second = case.outcome(&window);
                 assert!(
-                    first != Outcome::Open || case.outcome(&window) == first,
+                    first != Outcome::Open
+                        || second == first
+                        || (confirms_skip && second == Outcome::Skipped),
                     "columns {column} and {slipped}:\n{shown}\n{}",
                     window.shown()
                 );
@@ -291,4 +292,75 @@ fn after_an_answer_the_footer_still_has_the_key_that_goes_on() {
             assert_eq!(window.shown(), pressed.keys("n").shown());
         }
     }
+}
+
+/// Taps a cell five times, too quickly for any but the first to be a decision.
+fn tap_quickly(window: &mut TestWindow, cell: (u16, u16), interval: u64) {
+    for pause in [1000, interval, interval, interval, interval] {
+        tap(window, cell, pause);
+        window.layout();
+    }
+}
+
+#[test]
+fn a_click_on_skip_must_be_confirmed_after_a_pause() {
+    for (index, case) in cases(short_or_long(20, 4), 2).iter().enumerate() {
+        let mut window = copy(&case.question);
+        if !window.shown().contains("n skip") {
+            continue;
+        }
+        let cell = window.position_of("n skip");
+        tap_quickly(&mut window, cell, QUICK_INTERVALS[index % QUICK_INTERVALS.len()]);
+        assert_eq!(case.outcome(window.sees("click again to skip")), Outcome::Open);
+        tap(&mut window, cell, 1000);
+        assert_eq!(case.outcome(&window), Outcome::Skipped, "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_quick_click_on_confirm_does_not_submit_the_answer_that_was_just_selected() {
+    let case = practice_question(120, 40);
+    for interval in QUICK_INTERVALS {
+        let mut window = copy(&case.question);
+        let confirm = window.click_on("▌  B  ").position_of("confirm");
+        tap(&mut window, confirm, interval);
+        assert_eq!(case.outcome(&window), Outcome::Open);
+        tap(&mut window, confirm, 1000);
+        assert_eq!(case.outcome(&window), Outcome::Answered(1));
+    }
+}
+
+#[test]
+fn quick_clicks_neither_give_up_a_task_nor_use_more_than_one_hint() {
+    let mut task = TestWindow::shipped("lessons/first-election").sized(200, 50);
+    task.press_until("PgDn", |it| matches!(it.app.simulation.page(), Some(Page::Task(_))));
+    for (interval, in_browser) in QUICK_INTERVALS.into_iter().zip([false, true, true]) {
+        task.app.preferences.in_browser = in_browser;
+        let mut window = copy(&task);
+        let show = window.position_of("show me");
+        tap_quickly(&mut window, show, interval);
+        assert_eq!(window.app.simulation.page(), task.app.simulation.page());
+        tap(&mut window, show, 1000);
+        assert_ne!(window.app.simulation.page(), task.app.simulation.page());
+
+        let mut window = copy(&task);
+        let hint = window.position_of("hint  ");
+        tap_quickly(&mut window, hint, interval);
+        assert_eq!(window.shown(), copy(&task).keys("?").shown());
+    }
+}
+
+#[test]
+fn quick_clicks_on_next_turn_pages_but_do_not_leave_the_last_one() {
+    let mut window = TestWindow::playing("note \"one\"\nnote \"two\"\nnote \"three\"");
+    let next = window.position_of("n  next");
+    tap_quickly(&mut window, next, 150);
+    window.sees("three");
+
+    let mut window = TestWindow::of(3);
+    window.app.preferences.in_browser = true;
+    window.line("practice 41").press_until("PgDn", |it| it.shown().contains("15 of 16"));
+    let next = window.position_of("n  next");
+    tap_quickly(&mut window, next, 400);
+    window.sees("Practice 41").sees("16 of 16");
 }

@@ -49,6 +49,7 @@ pub(crate) fn show(app: &mut App, violations: Vec<Violation>) {
     let step_keys = STEP_KEYS.map(|id| app.view().keymap.key(id));
     let repeatable_key = app.recent_input.last_key().filter(|key| step_keys.contains(key));
     app.ui.alarm.open = Some(Alarm::new(violations, app.ui.clock.is_running(), repeatable_key));
+    app.ui.alarm.raised_at = app.now;
     app.ui.clock.pause();
     // The alarm has the details, so keep the footer free for key hints.
     app.ui.status.clear();

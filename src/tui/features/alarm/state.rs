@@ -7,11 +7,18 @@ use crate::tui::toolkit::input::Key;
 pub struct AlarmState {
     /// The alarm that the user has not dismissed yet.
     pub(super) open: Option<Alarm>,
+    /// When the last alarm appeared, on the window's clock.
+    pub(super) raised_at: u64,
 }
 
 impl AlarmState {
     pub fn is_open(&self) -> bool {
         self.open.is_some()
+    }
+
+    /// `None` if no alarm is open.
+    pub(crate) fn raised_at(&self) -> Option<u64> {
+        self.is_open().then_some(self.raised_at)
     }
 
     /// Empty if no alarm is open.

@@ -116,6 +116,7 @@ pub(crate) const CLAIM_IMPOSSIBLE: KeyBinding = row(
     &[char_key('0', fallible!(tasks::claim_task_impossible))],
     Always("impossible"),
 )
+.id(BindingId::ClaimImpossible)
 .help("at a task: claim that it cannot be done")
 .within(&[Mode::Task])
 .footer(12);

@@ -35,6 +35,12 @@ pub(crate) fn check_not_too_soon(app: &App, kind: KeyKind, is_held: bool) -> Key
     if is_too_soon { Err(KeyRefusal::TooSoon(warning)) } else { Ok(()) }
 }
 
+/// Whether a question or a task is waiting that the user cannot have seen yet.
+pub(crate) fn has_just_appeared(app: &App) -> bool {
+    let page = app.simulation.page();
+    warning_for(app, page).is_some() && is_page_new(app, page)
+}
+
 /// Shows the warning for a key that came too soon. The next press of it goes on.
 pub(crate) fn warn_of_skipping(app: &mut App, warning: &str) {
     app.ui.status.say(warning);

@@ -3,7 +3,7 @@
 //! A user who clicks or taps needs the footer's keys, so the message may stand beside or above them instead.
 
 use crate::raft::text::visible;
-use crate::tui::state::StatusLine;
+use crate::tui::state::{StatusLine, StatusTopic};
 use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap;
@@ -21,11 +21,12 @@ pub(crate) fn width_for_keys(view: &View<'_>, width: u16) -> u16 {
     let ui = view.ui;
     let Some(status) = ui.status.line() else { return width };
     let spare_width = width.saturating_sub(columns(&status.text).saturating_add(2));
+    let asks_for_click = matches!(ui.status.topic(), Some(StatusTopic::ClickAgain(_)));
     if ui.display.presents() || ui.what_if.is_editing() {
         0
     } else if ui.lesson.has_answered() && spare_width >= KEYS_WIDTH_MIN {
         spare_width
-    } else if view.preferences.in_browser {
+    } else if view.preferences.in_browser || asks_for_click {
         width
     } else {
         0

@@ -21,6 +21,7 @@ pub(crate) enum BindingId {
     Slower,
     AnswerQuestion,
     RestartTask,
+    ClaimImpossible,
     NextPage,
     PreviousPage,
     NextStatement,

@@ -137,6 +137,15 @@ impl KeyBinding {
         self.id == Some(id)
     }
 
+    /// Whether the keys only move one step through time or a play, so that a press too many does no harm.
+    pub(crate) fn only_steps(&self) -> bool {
+        use BindingId::{
+            Back, FollowServer, NextMilestone, PreviousMilestone, Step, StepBack, Tick,
+        };
+        let ids = [Tick, Back, Step, StepBack, FollowServer, NextMilestone, PreviousMilestone];
+        ids.into_iter().any(|id| self.is(id)) || self.group == KeyGroup::Play
+    }
+
     pub(crate) fn first_key(&self) -> Key {
         let (key, _handler) = self.keys[0];
         key

@@ -60,9 +60,13 @@ impl KeyHint {
 
     /// The hint's width in columns, including its padding.
     pub(super) fn width(&self) -> u16 {
+        self.width_min.max(self.text_width())
+    }
+
+    fn text_width(&self) -> u16 {
         // A highlighted key is followed by an extra space.
         let gap = if self.is_next { 2 } else { 1 };
-        self.width_min.max(columns(&self.keys) + gap + columns(&self.label))
+        columns(&self.keys) + gap + columns(&self.label)
     }
 
     /// The name of the key that is written `column` columns into the hint. `None` on the label.
@@ -80,6 +84,9 @@ impl KeyHint {
     /// The key for a click `column` columns into the hint. If the hint names several keys, the one that was clicked. A
     /// click on the label means the first key, except for ranges such as `1-9`, where the user has to choose.
     pub(super) fn key_at(&self, column: u16) -> Option<Key> {
+        if column >= self.text_width() {
+            return None;
+        }
         if self.selecting_key.is_some() {
             return self.selecting_key;
         }
