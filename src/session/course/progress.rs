@@ -5,7 +5,7 @@
 //! be-a-server 4/13 right=5/7
 //! ```
 //!
-//! In the first lesson, the student read 8 of 19 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
+//! In the first lesson, the student read the first 8 of 19 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
 //! task in 4 actions. In the second, 5 of 7 role-play answers were right. Unknown lines are preserved for other
 //! versions of the program. Without saved progress, every lesson simply begins at its first text. The lessons are
 //! in the order in which the student last worked on them. The lines of practice problems come last, and the module
@@ -88,7 +88,7 @@ enum ProgressLine {
 /// Progress in one lesson or challenge.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LessonProgress {
-    /// How many of the lesson's texts the student has read, out of how many.
+    /// How many of the lesson's texts the student has read, from the first on and without a gap, out of how many.
     pub texts: Texts,
     /// The zero-based choice at each question, in the order of the questions.
     pub guesses: Vec<Option<usize>>,
@@ -145,7 +145,15 @@ impl CourseProgress {
         })
     }
 
-    /// Merges `progress` into the lesson's record; a `None` keeps the earlier value. Ignores plays outside the course.
+    /// Whether the student has read all of a lesson's texts before this one.
+    #[cfg(feature = "tui")]
+    pub(crate) fn has_read_up_to(&self, lesson: &ShippedPlay, text: Texts) -> bool {
+        let before = renumbered(lesson, Texts { told: text.told.saturating_sub(1), ..text });
+        before.told <= self.of(lesson.name).map_or(0, |saved| saved.texts.told)
+    }
+
+    /// Merges `progress` into the lesson's record. Texts that were read stay read, and a `None` keeps the earlier value.
+    /// Ignores plays outside the course.
     pub fn note(&mut self, name: &str, mut progress: LessonProgress) {
         let Some(lesson) = course().find(|lesson| lesson.name == name) else {
             return;
@@ -156,8 +164,9 @@ impl CourseProgress {
         if let Some(saved) = self.of(name) {
             progress.task = progress.task.or(saved.task);
             progress.as_server = progress.as_server.or(saved.as_server);
-            // A finished lesson stays finished when it is begun again.
-            if was_finished {
+            // The saved count may be from a release with more texts.
+            let is_finished = progress.texts.told == progress.texts.all;
+            if was_finished || (saved.texts.told > progress.texts.told && !is_finished) {
                 progress.texts = saved.texts;
             }
             progress.guesses.resize(progress.guesses.len().max(saved.guesses.len()), None);

@@ -15,7 +15,7 @@ pub(in crate::session) struct Student {
     guesses: BTreeMap<usize, Guesses>,
     /// The index of an `answer` statement. The student has read the reply to their wrong guess, which precedes it.
     reply_read: Option<usize>,
-    /// The indexes of the `answer` statements that a link has led past, until the student sees them.
+    /// The indexes of the `answer` statements that a link or `--at` has led past, until the student sees them.
     unseen_answers: BTreeSet<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,

@@ -48,6 +48,11 @@ impl Simulation {
     /// Runs to the text with this number, from 1. The questions on the way do not count as skipped.
     pub(crate) fn enter_at_text(&mut self, number: usize) {
         self.skip_to_text(number);
+        self.mark_passed_answers_unseen();
+    }
+
+    /// Call this after running ahead without showing the pages, so that the questions on the way can still be answered.
+    pub(super) fn mark_passed_answers_unseen(&mut self) {
         let passed = self.narrator().texts_before(self.story.position());
         let answers = passed.filter(|index| self.quiz().question_answered_by(*index).is_some());
         self.student.set_unseen_answers(answers.collect());

@@ -10,10 +10,10 @@ use super::pasted_keys::PastedKeys;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::cluster_panes::network::regions::Regions;
-use crate::tui::features::role_play;
 use crate::tui::features::saving::replacing::Loss;
 use crate::tui::features::saving::{self, ExportError, copying};
 use crate::tui::features::what_if::editor;
+use crate::tui::features::{lesson, role_play};
 use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
@@ -111,6 +111,8 @@ impl<D: Device> Window<D> {
     pub fn new(mut app: App, device: D) -> Self {
         let now = device.now();
         app.resize(size_of_screen(&device));
+        // Whether the first page counts depends on the saved progress, which a new app does not have yet.
+        lesson::record_progress(&mut app);
         Self {
             app,
             device,

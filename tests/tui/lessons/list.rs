@@ -2,10 +2,11 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::live::LiveWindow;
+use granary::ids::Tick;
 use granary::play::Play;
 use granary::session::saved::saving::whole_text;
 use granary::session::{
-    CHALLENGES, CourseProgress, OpenPlay, ShippedPlay, Simulation, shipped_play,
+    At, CHALLENGES, CourseProgress, OpenPlay, ShippedPlay, Simulation, shipped_play,
 };
 
 #[test]
@@ -164,8 +165,8 @@ fn a_review_question_that_is_due_comes_before_the_last_lesson() {
 #[test]
 fn an_answer_is_saved_if_the_keys_that_resume_another_lesson_arrive_with_it() {
     let mut window = TestWindow::shipped("lessons/first-election");
-    window.press_until("PgDn", |it| it.is_at_question());
     window.app.preferences.course.progress = CourseProgress::read("more-than-half-of-all 2/15");
+    window.press_until("PgDn", |it| it.is_at_question());
     let mut slow = LiveWindow::of(window.app.clone());
     slow.press("b").press("L").press("3").press("\r");
     let mut window = LiveWindow::of(window.app);
@@ -173,4 +174,52 @@ fn an_answer_is_saved_if_the_keys_that_resume_another_lesson_arrive_with_it() {
     let saved = window.0.device.saved_progress.text();
     assert_eq!(saved, slow.0.device.saved_progress.text());
     assert_eq!(saved, "first-election 4/19 guesses=2\nmore-than-half-of-all 2/15\n");
+}
+
+fn saved_progress(window: &mut TestWindow) -> String {
+    window.layout();
+    window.app.preferences.course.progress.text()
+}
+
+#[test]
+fn pages_that_an_opening_leads_past_are_neither_read_nor_skipped() {
+    let opened = |play: OpenPlay, at| {
+        let mut simulation = Simulation::open(play);
+        simulation.open_at(at);
+        simulation.finish_opening().expect("it opens");
+        let mut resumed = Simulation::from_session(&whole_text(&simulation)).expect("a session");
+        resumed.finish_opening().expect("it opens again");
+        [simulation, resumed].map(|it| saved_progress(TestWindow::at(it).keys("N")))
+    };
+    let lesson = shipped_play("lessons/first-election").and_then(ShippedPlay::open);
+    for at in [At::End, At::Tick(Tick(8))] {
+        assert_eq!(opened(lesson.clone().expect("it is built in"), at), ["", ""]);
+    }
+    let mut window = TestWindow::of(3);
+    let (problem, _) = window.line("practice 41").app.simulation.play().expect("it is open");
+    for saved in opened(problem.clone(), At::End) {
+        // `N` has shown the last answer.
+        assert!(saved.ends_with(" 1/16 - - - - - skipped\n"), "{saved}");
+    }
+}
+
+#[test]
+fn a_jump_counts_no_page_and_going_back_loses_none() {
+    let mut window = TestWindow::shipped("lessons/first-election");
+    window.keys("PgDn PgDn").sees("2 of 19");
+    window.app.simulation.skip_to_text(11);
+    assert_eq!(saved_progress(window.keys("PgDn").sees("12 of 19")), "first-election 2/19\n");
+    window.press_until("PgUp", |it| it.shown().contains(" 1 of 19"));
+    assert_eq!(saved_progress(&mut window), "first-election 3/19\n");
+}
+
+#[test]
+fn every_lesson_counts_as_read_after_all_of_its_pages_were_turned() {
+    for lesson in granary::session::LESSONS {
+        let mut window = TestWindow::shipped(lesson.name);
+        window.press_until("PgDn", |it| it.is_at_end_of_play()).layout();
+        let progress = window.app.preferences.course.progress.of(lesson.name);
+        let texts = progress.expect("it was read").texts;
+        assert_eq!(texts.told, texts.all, "{}", lesson.name);
+    }
 }

@@ -181,6 +181,9 @@ impl Simulation {
             self.opening = Some(opening);
             return self.stop_if_full().map(|full| Err(OpenError::Full(full)));
         }
+        if matches!(*opening, Opening::At(_)) {
+            self.mark_passed_answers_unseen();
+        }
         // Even after a failure, the steps so far can be narrated.
         let narration = match *opening {
             Opening::At(At::StartWithStory) => self.narrate_from(0),

@@ -362,9 +362,14 @@ pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
 pub(crate) fn record_progress(app: &mut App) {
     let Some((open, _)) = app.simulation.play() else { return };
     let Some(lesson) = open.shipped else { return };
-    let Some(texts) = app.simulation.pages().counts() else { return };
+    let Some(mut texts) = app.simulation.pages().counts() else { return };
     if !app.simulation.narrator().is_lesson() || texts.told == 0 {
         return;
+    }
+    // A link or a jump leads past texts that were never shown. The lesson must resume at the first of them.
+    let is_shown = app.simulation.pages().is_at_text();
+    if !is_shown || !app.preferences.course.progress.has_read_up_to(lesson, texts) {
+        texts.told = 0;
     }
     let last_task = app.simulation.attempt().filter(Attempt::is_last_task);
     let task_actions = match last_task.and_then(|attempt| attempt.state()) {
@@ -376,6 +381,10 @@ pub(crate) fn record_progress(app: &mut App) {
     progress.renumber_guesses(lesson, &open.play);
     let role_play_score = app.ui.role_play.played().map(|played| played.role_play().score());
     progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
+    let has_answers = progress.guesses.iter().any(Option::is_some) || progress.as_server.is_some();
+    if texts.told == 0 && !has_answers && task_actions.is_none() {
+        return;
+    }
     app.preferences.course.progress.note(lesson.name, progress.clone());
     app.outbox.save_progress(lesson.name, progress);
 }

@@ -128,7 +128,7 @@ pub(crate) fn resume_play(app: &mut App, play: &'static ShippedPlay) {
         return;
     };
     let Texts { told: texts_read, all: text_count } = texts;
-    if texts_read >= text_count {
+    if texts_read == 0 || texts_read >= text_count {
         return;
     }
     app.simulation.skip_to_text(texts_read);
