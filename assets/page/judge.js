@@ -11,10 +11,11 @@ class JudgeDialog {
    */
   constructor(granary) {
     const byId = id => document.getElementById(id);
-    Object.assign(this, { granary, dialog: byId('judge'), status: byId('status'), list: byId('findings'), files: [], round: 0 });
+    Object.assign(this, { granary, dialog: byId('judge-dialog'), status: byId('status'), list: byId('findings'), files: [], round: 0 });
     const chooser = byId('chooser');
     byId('close').onclick = () => this.close();
-    byId('choose').onclick = () => chooser.click();
+    this.choose = byId('choose');
+    this.choose.onclick = () => chooser.click();
     chooser.onchange = () => {
       this.take([...chooser.files]);
       // Choosing the same file again, after another test run, must count as a change.
@@ -30,8 +31,12 @@ class JudgeDialog {
     return this.dialog.open;
   }
 
+  /** Opens the dialog with the focus on the next file of the list, or else on the button that chooses files. */
   show() {
-    if (!this.isOpen) this.dialog.showModal();
+    if (this.isOpen) return;
+    this.dialog.showModal();
+    const next = this.lastOpened?.isConnected ? this.lastOpened.nextElementSibling : this.list.firstElementChild;
+    (next?.querySelector('button') ?? this.choose).focus();
   }
 
   close() {
@@ -104,12 +109,16 @@ class JudgeDialog {
       if (round !== this.round) return;
       const item = document.createElement('li'), button = document.createElement('button');
       button.textContent = file.name;
-      button.onclick = () => this.openTrace([file]);
+      button.onclick = () => {
+        this.lastOpened = item;
+        this.openTrace([file]);
+      };
       item.append(button, ` ${text}`);
       item.className = needsAttention ? 'attention' : 'fine';
       this.list.insertBefore(item, needsAttention ? this.list.querySelector('.fine') : null);
     }
-    this.status.textContent = `${files.length} traces, each judged as a run of its own. Click one to open it.`;
+    this.status.textContent = `${files.length} traces, each judged as a run of its own. Choose one to open it.`;
+    if (document.activeElement === this.choose) this.list.querySelector('button').focus();
   }
 
   /** Lets `action` judge the files of one run, unless they are too large or cannot be read. */

@@ -28,6 +28,8 @@ function bytesOf(event, needed) {
   return [...key].length === 1 ? key : '';
 }
 
+const CTRL_O = '\x1b[111;5u';
+
 /** The same for a paste. An escape character in it could end it early. */
 const bytesOfPaste = text => `\x1b[200~${text.replaceAll('\x1b', '')}\x1b[201~`;
 

@@ -3,7 +3,7 @@
 //! Strings are passed through the module's memory. The window's behaviour in a page is in [`granary::tui::frontends::browser`].
 
 use granary::tui::frontends::browser::trace::{self, DroppedTrace, TracePage};
-use granary::tui::frontends::browser::{Browser, PageOptions, WebPage, open};
+use granary::tui::frontends::browser::{Browser, PageOptions, WebPage, open, refusal_of};
 use granary::tui::frontends::window::Window;
 use granary::tui::toolkit::svg::{DefaultColors, indexed_colors};
 use std::cell::RefCell;
@@ -138,7 +138,23 @@ pub extern "C" fn turn() -> f64 {
 /// Shows the text in the buffer as a warning, with the next [`turn`].
 #[unsafe(no_mangle)]
 pub extern "C" fn warn() {
-    let message = String::from_utf8_lossy(&INBOX.take()).into_owned();
+    show_warning(String::from_utf8_lossy(&INBOX.take()).into_owned());
+}
+
+/// Whether the request in the buffer can be opened. If not, the next [`turn`] says why.
+#[unsafe(no_mangle)]
+pub extern "C" fn can_open() -> bool {
+    let Some(refusal) = refusal_of(&String::from_utf8_lossy(&INBOX.take())) else { return true };
+    show_warning(refusal);
+    false
+}
+
+fn show_warning(message: String) {
+    TRACE.with_borrow_mut(|trace| {
+        if let Some(trace) = trace {
+            trace.warn(&message);
+        }
+    });
     WINDOW.with_borrow_mut(|window| {
         if let Some(window) = window {
             window.warn(message);

@@ -66,7 +66,7 @@ async function granary(packed) {
     },
     copy_link(...statements) {
       const link = `#do=${encodeURIComponent(text(...statements)).replace(/[!'()*]/g, sign => '%' + sign.charCodeAt().toString(16))}`;
-      const url = location.href.split('#')[0] + link;
+      const url = withHash(link);
       if (navigator.clipboard && !isClipboardRefused) {
         // The answer comes later. After a refusal, the key is pressed again, so that the window says what came of it.
         const asked = inputCount;
@@ -198,12 +198,14 @@ async function granary(packed) {
     const hash = location.hash.slice(1);
     try { return decodeURIComponent(hash); } catch { return hash; }
   }
-  function openAddress() {
-    const isJudge = address() === 'judge';
-    open(isJudge ? '' : address());
-    if (isJudge) judgeDialog.show();
-    else judgeDialog.close();
+  /** Says why a request cannot be opened, if so. The open run then stays as it is. */
+  function canOpen(request) {
+    hand(request.replaceAll('\0', ''));
+    if (call('can_open')) return true;
+    go('');
+    return false;
   }
+  const withHash = hash => location.href.split('#')[0] + hash;
   // Each entry of the tab's history has a run of its own, to which Back and Forward return.
   let entry, entryHash;
   /** The runs of the entries that were left since the page was loaded. The storage may refuse them. */
@@ -223,7 +225,8 @@ async function granary(packed) {
     run = leftRuns.get(known) ?? encoder.encode(known || kept.slice(0, end) === location.hash ? kept.slice(end + 1) : '');
     [entry, entryHash] = [known ?? `/${Math.random()}`, location.hash];
     history.replaceState({ entry }, '');
-    openAddress();
+    open(address());
+    judgeDialog.close();
   }
 
   // Files that are dropped or chosen.
@@ -245,10 +248,11 @@ async function granary(packed) {
       const bytes = await bytesOfFile(file.slice(0, 64 << 20));
       handBytes(bytes);
       if (!call('is_play') && !file.name.endsWith('.play')) return false;
-      // The zero byte sets the open runs aside.
-      run = encoder.encode(`${decoder.decode(run)}\0`);
       handBytes(bytes);
       call('decode_file');
+      if (!canOpen(`play=${fileText}`)) return true;
+      // The zero byte sets the open runs aside.
+      run = encoder.encode(`${decoder.decode(run)}\0`);
       open(`play=${fileText}`);
       return true;
     },
@@ -275,6 +279,12 @@ async function granary(packed) {
     getSelection().removeAllRanges();
     if (!isFinger) typed.focus({ preventScroll: true });
     go(words);
+  });
+  // The window takes Tab, so the judge's button needs a key of its own. In the editor for logs, it has another meaning.
+  on('keydown', event => {
+    if (event.defaultPrevented || bytesOf(event, ['Ctrl-O']) !== CTRL_O) return;
+    event.preventDefault();
+    judgeDialog.show();
   });
   // Letters that come without a key: dead keys, other alphabets, the keyboard of a phone. A phone changes words while
   // they are typed, and so does this; elsewhere they count once they are whole.
@@ -311,12 +321,20 @@ async function granary(packed) {
   on('pointerup pointercancel', () => { from = null; });
   // Two quick clicks are two clicks, and select no word. A tap leaves a phone's keyboard as it is.
   onInput('mousedown', event => (isFinger || event.detail > 1) && event.preventDefault());
+  // The window guards against double clicks by the time at which it gets them. It cannot do so if the first click went to the
+  // dialog, or if a slow frame has held up the second.
+  const DOUBLE_CLICK_MS = 500, HELD_UP_MS = 600;
+  let clickedAt = -Infinity, handedAt = -Infinity;
   onInput('click', event => {
-    if (hasMoved || event.target === keyboard) return;
+    const isUnguarded = event.timeStamp - clickedAt < DOUBLE_CLICK_MS && performance.now() - handedAt > HELD_UP_MS;
+    if (hasMoved || event.target === keyboard || isUnguarded) return;
     getSelection().removeAllRanges();
     if (!isFinger) typed.focus({ preventScroll: true });
+    if (!screen.contains(event)) return;
+    handedAt = performance.now();
     go(bytesOfMouse(CLICK, screen.cellAt(event)));
   });
+  on('click', event => { clickedAt = event.timeStamp; });
   let turned = 0;
   onInput('wheel', event => {
     if (event.ctrlKey) return;
@@ -333,7 +351,7 @@ async function granary(packed) {
   keyboard.onmousedown = event => event.preventDefault();
   keyboard.onclick = () => document.activeElement === typed ? typed.blur() : typed.focus();
   byId('own-raft').onclick = () => judgeDialog.show();
-  byId('judge').onclose = () => isFinger ? document.activeElement.blur() : typed.focus({ preventScroll: true });
+  judgeDialog.dialog.onclose = () => isFinger ? document.activeElement.blur() : typed.focus({ preventScroll: true });
   on('dragover', event => event.preventDefault());
   on('drop', event => {
     event.preventDefault();
@@ -342,8 +360,14 @@ async function granary(packed) {
 
   function changeEntry() {
     if (isBroken || history.state?.entry === entry) return;
-    // Entering the same address again replaces the entry, so Back could not return to its run.
-    if (!history.state && location.hash === entryHash) return history.replaceState({ entry }, '');
+    // Entering the same address again replaces the entry, so Back could not return to its run. The run also stays for the
+    // judge, and for an address that cannot be opened. It gets its address back, so that these can be entered again.
+    const wantsJudge = address() === 'judge';
+    if (!history.state && (wantsJudge || location.hash === entryHash || !canOpen(address()))) {
+      history.replaceState({ entry }, '', withHash(entryHash));
+      if (wantsJudge) judgeDialog.show();
+      return;
+    }
     leftRuns.set(entry, run);
     keepRun();
     openEntry();
@@ -356,8 +380,11 @@ async function granary(packed) {
   on('beforeunload', event => isTyping && event.preventDefault());
   light.onchange = tellBackground;
   screen.fit();
+  const startsAtJudge = address() === 'judge';
+  if (startsAtJudge) history.replaceState(history.state, '', withHash(''));
   openEntry(read('sessionStorage', 'granary/entry'));
-  if (!isFinger && !judgeDialog.isOpen) typed.focus({ preventScroll: true });
+  if (startsAtJudge) judgeDialog.show();
+  else if (!isFinger) typed.focus({ preventScroll: true });
   function fit() {
     if (isBroken || !screen.fit()) return;
     call('resize', screen.columns, screen.rows);

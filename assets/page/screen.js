@@ -3,8 +3,10 @@
  * The cells are drawn on a canvas. The same cells lie over it as invisible text, to be selected, searched and read aloud.
  */
 class Screen {
-  /** The height of letters in CSS pixels: as large as 80 columns allow, within these bounds. */
+  /** The height of letters in CSS pixels: as large as 80 columns and the fewest rows allow, within these bounds. */
   static LETTERS = { min: 9.5, max: 15, columns: 80 };
+  /** The window needs this many rows, as `SIZE_MIN` says. If they do not fit, the top ones are cut off, and the prompt stays. */
+  static ROWS_MIN = 12;
   static FONT = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace";
   /** Signs that take two cells. */
   static WIDE = /^[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|^\p{Emoji_Presentation}|^\p{Emoji}[\ufe0f\p{Emoji_Modifier}]/u;
@@ -35,7 +37,7 @@ class Screen {
     if (size === this.size) return false;
     Object.assign(this, { size, scale });
     const { min, max, columns } = Screen.LETTERS, { pen, canvas, text } = this;
-    const letters = Math.max(min, Math.min(max, clientWidth / columns / 0.6));
+    const letters = Math.max(min, Math.min(max, clientWidth / columns / 0.6, (clientHeight / Screen.ROWS_MIN - 0.5) / 1.2));
     this.font = `${letters * scale}px ${Screen.FONT}`;
     pen.font = this.font;
     const advance = pen.measureText('M').width;
@@ -46,9 +48,13 @@ class Screen {
     const count = (pixels, cell, most) => Math.max(1, Math.min(most, Math.floor(pixels * scale / cell)));
     this.columns = count(clientWidth, this.wide, 500);
     this.rows = count(clientHeight, this.high, 200);
-    [canvas.width, canvas.height] = [clientWidth * scale, clientHeight * scale];
-    Object.assign(canvas.style, { width: `${clientWidth}px`, height: `${clientHeight}px` });
+    if (this.rows > 1) this.rows = Math.max(this.rows, Screen.ROWS_MIN);
+    const height = Math.max(clientHeight, this.rows * this.high / scale);
+    this.top = clientHeight - height;
+    [canvas.width, canvas.height] = [clientWidth * scale, height * scale];
+    Object.assign(canvas.style, { top: `${this.top}px`, width: `${clientWidth}px`, height: `${height}px` });
     Object.assign(text.style, {
+      top: `${this.top}px`,
       font: `${letters}px/${this.high / scale}px ${Screen.FONT}`,
       letterSpacing: `${(this.wide - advance) / scale}px`,
     });
@@ -62,7 +68,13 @@ class Screen {
     this.pen.fillRect(0, 0, this.canvas.width, this.canvas.height);
   }
 
-  /** The cell at a place of the window, counted from 1. What lies below the last row belongs to it. */
+  /** Whether a place of the window is on a cell, and not in the blank space below or beside them. */
+  contains({ clientX, clientY }) {
+    const { left, top } = this.canvas.getBoundingClientRect();
+    return (clientX - left) * this.scale < this.columns * this.wide && (clientY - top) * this.scale < this.rows * this.high;
+  }
+
+  /** The cell that is nearest to a place of the window, counted from 1. */
   cellAt({ clientX, clientY }) {
     const { left, top } = this.canvas.getBoundingClientRect();
     const cell = (at, size, count) => Math.max(1, Math.min(count, 1 + Math.floor(at * this.scale / size)));
@@ -82,7 +94,7 @@ class Screen {
 
   /** Where the output has ended, in CSS pixels. A frame with a text field ends at its caret. */
   get cursor() {
-    return { left: `${this.column * this.wide / this.scale}px`, top: `${this.row * this.high / this.scale}px` };
+    return { left: `${this.column * this.wide / this.scale}px`, top: `${this.top + this.row * this.high / this.scale}px` };
   }
 
   look(numbers) {

@@ -11,6 +11,19 @@ async function changeAddresses({ url, folder, open, loadAgain, evaluate, press, 
   await sees('a new cluster opens', 'no leader');
   await type(...'ss4x');
   await seesOwnRun('the user has a run');
+  for (const time of ['first', 'second']) {
+    await goTo('judge');
+    await until(`#judge opens the judge a ${time} time`, () => evaluate(`document.activeElement.id === 'choose'`));
+    await type('Escape');
+    await until('Esc closes it', () => evaluate(`!document.querySelector('dialog[open]')`));
+  }
+  for (const [hash, words] of [['figure-88', 'there is no play'], ['do=elct s1', 'did you mean `elect`']]) {
+    await goTo(hash);
+    await sees(`#${hash} is refused`, words);
+    await seesOwnRun('the run stays');
+  }
+  await loadAgain();
+  await seesOwnRun('also after a reload');
   await goTo('practice-41');
   await sees('another address opens a problem', 'Six exam questions');
   await type('n');

@@ -49,7 +49,7 @@ async function judgeTraces({ url, folder, open, evaluate, press, drop, until, se
   await press('s');
   await sees('a key steps through it', 'a rule is broken');
   await press('q');
-  await sees('q goes back to the cluster', 'There is no leader yet');
+  await sees('q goes back to the run that was open', '1 What a log is for');
 
   await drop(file('windows.log', Buffer.from('\ufeff' + twoVotes().replaceAll('\n', '\r\n'), 'utf16le')));
   await sees('a trace in UTF-16 opens', 'of windows.log');
@@ -59,6 +59,7 @@ async function judgeTraces({ url, folder, open, evaluate, press, drop, until, se
   await sees('a play in UTF-16 opens', '4 of 4 connected');
   await drop(file('empty.log', ''));
   await dialogSays('an empty file is explained', 'empty.log: Cannot be judged');
+  await until('without a command line', async () => !(await dialog()).includes('granary-tui'));
 
   await drop(file('names.log', healthy(3).replaceAll('PrevLogIndex', 'pli')));
   await sees('an unknown field is not guessed', 'cannot be judged');
@@ -96,6 +97,48 @@ async function judgeTraces({ url, folder, open, evaluate, press, drop, until, se
   await sees('the keys work again after the dialog', 'line 200006');
 }
 
+/** Has the traces that `judgeTraces` has made judged, without a mouse. */
+async function judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, until, sees }) {
+  const isFocused = (what, words) => until(what, () => evaluate(`document.activeElement.matches('dialog[open] button')
+    && document.activeElement.textContent === ${JSON.stringify(words)}`));
+  await open('about:blank');
+  await open(url);
+  await sees('a cluster opens', 'no leader');
+  for (const key of 'sss') await press(key);
+  await press('Ctrl-O');
+  await isFocused('a key opens the judge', 'Choose files');
+  writeFileSync(join(folder, 'faulty.play'), 'cluster 2\nelct s1');
+  await chooseFiles('Enter', join(folder, 'faulty.play'));
+  await sees('a play with an error is refused', 'did you mean `elect`?');
+  await sees('the run stays', 'tick    3');
+
+  await press('Ctrl-O');
+  await chooseFiles('Enter', join(folder, 'votes.log'));
+  await sees('keys lead to a verdict', 'Proved: server 2 votes for');
+  await sees('it names the key for the next file', 'Ctrl-O next file');
+  await press('Ctrl-O');
+  await isFocused('that key leads back', 'Choose files');
+  await chooseFiles('Enter', join(folder, 'traces/a.log'), join(folder, 'traces/b&amp;.log'));
+  await isFocused('the first finding of several has the focus', 'b&amp;.log');
+  await press('Enter');
+  await sees('Enter opens it', 'of b&amp;.log');
+  await press('Ctrl-O');
+  await isFocused('then the next one has the focus', 'a.log');
+  await press('Enter');
+  await sees('Enter opens that', 'No broken rule is proved');
+  await press('q');
+  await sees('the run is still there', 'tick    3');
+
+  await open('about:blank');
+  await open(`${url}#judge`);
+  await isFocused('#judge focuses the button that chooses files', 'Choose files');
+  await press('Escape');
+  await open(`${url}#judge`);
+  await isFocused('it does so again', 'Choose files');
+  // The page stores its run when it is left, and the next visit must be a first one.
+  await evaluate(`sessionStorage.clear(), Storage.prototype.setItem = () => {}, 0`);
+}
+
 /** A class gets the page from a plain web server. This drops the folder that `judgeTraces` has made. */
 async function dropOverHttp({ page, plainHost, folder, open, evaluate, drop, until }) {
   const server = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end(readFileSync(page)));
@@ -107,4 +150,4 @@ async function dropOverHttp({ page, plainHost, folder, open, evaluate, drop, unt
   server.close();
 }
 
-module.exports = { judgeTraces, dropOverHttp };
+module.exports = { judgeTraces, judgeByKeys, dropOverHttp };

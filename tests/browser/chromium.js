@@ -12,7 +12,7 @@ const browser = start(process.env.CHROMIUM ?? 'chromium', words, ['ignore', 'ign
 
 // Each message is a JSON text with a zero byte after it.
 const waiting = new Map(), requests = [];
-let session, count = 0, unread = '', hasLoaded;
+let session, count = 0, unread = '', hasLoaded, hasOpenedChooser;
 browser.stdio[4].setEncoding('utf8').on('data', data => {
   const messages = (unread + data).split('\0');
   unread = messages.pop();
@@ -20,6 +20,7 @@ browser.stdio[4].setEncoding('utf8').on('data', data => {
     if (method === 'Runtime.exceptionThrown') fail(JSON.stringify(params));
     if (method === 'Inspector.targetCrashed') fail('the tab has crashed');
     if (method === 'Page.loadEventFired') hasLoaded?.();
+    if (method === 'Page.fileChooserOpened') hasOpenedChooser?.(params);
     if (method === 'Network.requestWillBeSent') requests.push(params.request.url);
     if (error) fail(JSON.stringify(error));
     waiting.get(id)?.(result);
@@ -33,8 +34,15 @@ function ask(method, params = {}) {
 
 const evaluate = async expression => (await ask('Runtime.evaluate', { expression, awaitPromise: true })).result.value;
 const KEYS = { PageUp: 33, PageDown: 34, End: 35, Home: 36, ArrowLeft: 37, ArrowUp: 38, ArrowRight: 39, ArrowDown: 40, Escape: 27, Enter: 13 };
+const CTRL = 2;
+function keyEvent(key) {
+  if (key === 'Ctrl-O') return { key: 'o', code: 'KeyO', windowsVirtualKeyCode: 79, modifiers: CTRL };
+  // A button reacts to the text of Enter.
+  if (key in KEYS) return { key, code: key, windowsVirtualKeyCode: KEYS[key], text: key === 'Enter' ? '\r' : undefined };
+  return { key, text: key };
+}
 async function press(key) {
-  const event = key in KEYS ? { key, code: key, windowsVirtualKeyCode: KEYS[key] } : { key, text: key };
+  const event = keyEvent(key);
   await ask('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
   await ask('Input.dispatchKeyEvent', { type: 'keyUp', ...event });
 }
@@ -48,7 +56,13 @@ async function becomePhone() {
   await resizeToPhone(390, 760);
   await ask('Emulation.setTouchEmulationEnabled', { enabled: true });
 }
+/** Sends both ends of a tap at once, or a busy machine would make it a long press. `timestamp` is in seconds. */
+const tapAt = ([x, y], timestamp) => Promise.all([
+  ask('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x, y }], timestamp }),
+  ask('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [], timestamp }),
+]);
 async function touch(points) {
+  if (points.length === 1) return tapAt(points[0]);
   for (const [index, [x, y]] of points.entries()) {
     await ask('Input.dispatchTouchEvent', { type: index ? 'touchMove' : 'touchStart', touchPoints: [{ x, y }] });
   }
@@ -61,6 +75,13 @@ async function click(x, y) {
 async function drop(...files) {
   const data = { items: [], files, dragOperationsMask: 1 };
   for (const type of ['dragEnter', 'dragOver', 'drop']) await ask('Input.dispatchDragEvent', { type, x: 300, y: 200, data });
+}
+/** Presses a key that must open the browser's dialog for files, and chooses these there. */
+async function chooseFiles(key, ...files) {
+  await ask('Page.setInterceptFileChooserDialog', { enabled: true });
+  const chooser = new Promise(opened => { hasOpenedChooser = opened; });
+  await press(key);
+  await ask('DOM.setFileInputFiles', { files, backendNodeId: (await chooser).backendNodeId });
 }
 async function open(url) {
   // A request that is sent while one page replaces another may never be answered.
@@ -102,5 +123,5 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
   await display(1);
   await beforeLoading(stopwatch);
-  await study({ open, loadAgain, evaluate, press, click, touch, resize, resizeToPhone, requests: () => requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask });
+  await study({ open, loadAgain, evaluate, press, click, touch, tapAt, resize, resizeToPhone, requests: () => requests, figures, display, drop, chooseFiles, plainHost, beforeLoading, becomePhone, prints, ask });
 })();

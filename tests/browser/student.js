@@ -3,9 +3,10 @@ const { spawn } = require('child_process');
 const { mkdtempSync, readdirSync, rmSync } = require('fs');
 const { tmpdir } = require('os');
 const { join, resolve } = require('path');
-const { judgeTraces, dropOverHttp } = require('./author.js');
+const { judgeTraces, judgeByKeys, dropOverHttp } = require('./author.js');
 const { changeAddresses } = require('./addresses.js');
 const { answerByTouch } = require('./touch.js');
+const { tapQuickly } = require('./taps.js');
 const { useSlides } = require('./slides.js');
 
 /** Where the browser keeps all that it writes, and puts what it saves. */
@@ -37,11 +38,11 @@ function fail(why) {
  * Opens the page from its file, uses it, and ends the process. The browser can `open` an address, `loadAgain`, `evaluate`
  * an expression, `press` a key by its name, `click` at a place, `touch` it, `resize` its window, and
  * `resizeToPhone`. It knows the `requests` of the page, and `prints` it
- * on several papers. It may have `figures` to tell after a key, change its `display`, `drop` files, reach this machine as
- * `plainHost`, run a script `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `ask` anything
- * of its protocol.
+ * on several papers. It may have `figures` to tell after a key, change its `display`, `drop` files, `chooseFiles`, reach this
+ * machine as `plainHost`, run a script `beforeLoading`, and `becomePhone`: then a click is a tap. Chromium can also `tapAt`
+ * a given time, and `ask` anything of its protocol.
  */
-async function study({ open, loadAgain, evaluate, press, click, touch, resize, resizeToPhone, requests, figures, display, drop, plainHost, beforeLoading, becomePhone, prints, ask }) {
+async function study({ open, loadAgain, evaluate, press, click, touch, tapAt, resize, resizeToPhone, requests, figures, display, drop, chooseFiles, plainHost, beforeLoading, becomePhone, prints, ask }) {
   const screen = () => evaluate(`document.getElementById('text')?.textContent ?? ''`);
   /** Waits until something is so, for at most a minute: the machine may be busy. */
   async function until(what, holds) {
@@ -65,7 +66,11 @@ async function study({ open, loadAgain, evaluate, press, click, touch, resize, r
     })()`);
     return place.split(',').map(Number);
   }
-  const clickOn = async words => click(...await placeOf(words));
+  async function clickOn(words) {
+    // The window does not trust a click right after another.
+    await new Promise(later => setTimeout(later, 900));
+    await click(...await placeOf(words));
+  }
 
   const url = `file://${resolve(process.argv[2])}`;
   await open(`${url}#lessons/figure-8`);
@@ -143,6 +148,7 @@ async function study({ open, loadAgain, evaluate, press, click, touch, resize, r
   await evaluate(`(Storage.prototype.setItem = window.setItem, 0)`);
   if (drop) {
     await judgeTraces({ url, folder, open, evaluate, press, drop, until, sees });
+    await judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, until, sees });
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);
   }
@@ -158,6 +164,7 @@ async function study({ open, loadAgain, evaluate, press, click, touch, resize, r
     await sees('a tap presses the key beside the button below', 'type to search');
   }
   await answerByTouch({ url, open, evaluate, resizeToPhone, touch, screen, placeOf, until, sees });
+  if (tapAt) await tapQuickly({ url, open, evaluate, press, tapAt, ask, resizeToPhone, screen, placeOf, until, sees });
   if (beforeLoading) {
     await beforeLoading('delete window.WebAssembly');
     await loadAgain();

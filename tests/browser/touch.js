@@ -6,6 +6,8 @@ const wait = milliseconds => new Promise(later => setTimeout(later, milliseconds
 /** `touch` puts a finger on the first of some points, moves it through the others, and lifts it. */
 async function answerByTouch({ url, open, evaluate, resizeToPhone, touch, screen, placeOf, until, sees }) {
   const tap = async (words, below = 0) => {
+    // The window does not trust a tap right after another.
+    await wait(900);
     const [x, y] = await placeOf(words);
     await touch([[x, y + below]]);
   };
@@ -40,6 +42,9 @@ async function answerByTouch({ url, open, evaluate, resizeToPhone, touch, screen
       await sees('and scrolls back', 'Down more');
       for (let count = 0; count < 6; count++) await touch([[x, y]]);
       await staysOpen('tapping "Down more" too often');
+      // On a busy machine, the third tap above is a slow one. Its message moves this hint, which the taps then miss.
+      if ((await screen()).includes('Down more')) await tap('Down more');
+      await until('the last answer comes into view', async () => !(await screen()).includes('Down more'));
     }
 
     await tap('  C  ', 0.7 * await evaluate(`parseFloat(document.getElementById('text').style.lineHeight)`));

@@ -7,6 +7,7 @@ use crate::support::lectures::lecture_names;
 use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
+use granary::tui::frontends::browser::trace::DroppedTrace;
 use granary::tui::frontends::browser::{Browser, PageOptions, WebPage, open};
 use granary::tui::frontends::window::Window;
 use granary::tui::toolkit::svg::DefaultColors;
@@ -574,4 +575,70 @@ fn a_message_leaves_the_keys_in_the_bottom_line() {
     let column =
         screen.lines().last().and_then(|line| line.find("s tick")).expect("the keys are shown");
     tab.press(&[&format!("\x1b[<0;{};{}M", column + 1, SIZE.1)]).sees("tick    1");
+}
+
+#[test]
+fn a_link_into_a_lesson_counts_only_if_the_pages_before_it_were_read() {
+    for (saved, page, wanted) in [
+        ("", 11, ""),
+        ("", 17, ""),
+        ("", 1, "first-election 2/19\n"),
+        ("first-election 3/19\n", 11, "first-election 3/19\n"),
+        ("first-election 10/19\n", 11, "first-election 12/19\n"),
+        ("first-election 10/19\n", 1, "first-election 10/19\n"),
+    ] {
+        let stored = TestPage::default();
+        saved.clone_into(&mut stored.0.borrow_mut().course.0);
+        let address = format!("do=open lessons/first-election at page {page}");
+        let mut tab = Tab::load(&address, "", stored);
+        tab.turn_page().sees(&format!("{} of 19", page + 1));
+        let reloaded = tab.load_again(&address);
+        assert_eq!(reloaded.page.0.borrow().course.0, wanted, "{saved} {page}");
+    }
+}
+
+#[test]
+fn an_answer_after_a_link_is_kept_although_the_pages_before_it_are_unread() {
+    let mut tab = Tab::open("do=open lessons/first-election at page 3");
+    tab.press(&["b"]);
+    assert_eq!(tab.page.0.borrow().course.0, "first-election 0/19 guesses=2\n");
+    let screen = tab.press(&["L", "\r"]).sees("19 pages").screen();
+    assert!(!screen.contains("resumed"), "{screen}");
+}
+
+#[test]
+fn a_message_names_the_way_of_the_page_instead_of_a_command_line() {
+    let mut messages = Vec::new();
+    let hand_in = include_str!("../cli/hand-ins/first-election.play");
+    messages.push(Tab::open(&format!("play={hand_in}")).sees("a hand-in has no task").screen());
+    messages.push(Tab::open("").press(&[":", "wq\r"]).sees("`save NAME`").screen());
+    let paste = format!("\x1b[200~{}\x1b[201~", "1 ".repeat(100_000));
+    messages.push(Tab::open("").press(&["I", &paste]).sees("too long to paste").screen());
+    for (name, last_page) in [("practice 41", 16), ("figure-15", 4)] {
+        for page in 1..=last_page {
+            messages.push(Tab::open(&format!("do=open {name} at page {page}")).screen());
+        }
+    }
+    let lone_reply = r#"{"raft":"start","node":1}
+{"raft":"start","node":2}
+{"raft":"send","src":2,"dest":1,"body":{"type":"RequestVote","Term":1,"LastLogIndex":0,"LastLogTerm":0,"msg_id":1}}
+{"raft":"recv","src":1,"dest":2,"body":{"in_reply_to":1}}"#;
+    for text in ["no trace", lone_reply] {
+        let mut trace = DroppedTrace::default();
+        trace.add_file("a.log", format!("{text}\n").into_bytes());
+        messages.push(trace.summary("").text);
+        let page = TestPage::default();
+        match trace.open("", SIZE, page.clone()) {
+            Ok(mut window) => drop(window.take_turn(b"\r")),
+            Err(refusal) => messages.push(refusal),
+        }
+        messages.push(page.0.borrow().screen.screen().contents());
+    }
+    for message in &messages {
+        let mut options = ["granary-tui", "--last", "--merge"].iter();
+        assert!(!options.any(|option| message.contains(option)), "{message}");
+    }
+    for words in ["with I", "Ctrl-O", "as one run"] {
+        assert!(messages.iter().any(|message| message.contains(words)), "{words}: {messages:#?}");
+    }
 }

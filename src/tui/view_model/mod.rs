@@ -50,4 +50,4 @@ pub(crate) use pane_row::{Target, newest_or};
 pub(crate) use status::ServerStatus;
 pub use view::View;
 pub(crate) use wording::words;
-pub(crate) use wording::{latency, rpc_lines, shorten};
+pub(crate) use wording::{latency, rpc_lines, shorten, web_page};

@@ -15,7 +15,7 @@ use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, web_page, words};
 
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PANE_DEFAULTS };
@@ -305,7 +305,11 @@ fn pointing_paragraphs(view: &View<'_>, text: &str) -> Vec<SheetRow> {
 /// Parses a text's references to servers and entries, keeping only those that the Logs pane currently highlights.
 fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
     let lines: Vec<_> = text.lines().map(words::escaped).collect();
-    let mut text = PointingText::read(&lines.join("\n"), view.cluster.node_count() as u64);
+    let mut text = lines.join("\n");
+    if view.preferences.in_browser {
+        web_page::reword(&mut text);
+    }
+    let mut text = PointingText::read(&text, view.cluster.node_count() as u64);
     text.pointers
         .retain(|pointer| view.pointers().iter().any(|shown| shown.servers == pointer.servers));
     text

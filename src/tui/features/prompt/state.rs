@@ -23,6 +23,10 @@ impl PromptState {
         self.open.as_ref()
     }
 
+    pub(crate) fn error_mut(&mut self) -> Option<&mut String> {
+        self.open.as_mut().map(|prompt| &mut prompt.error)
+    }
+
     pub fn is_open(&self) -> bool {
         self.open.is_some()
     }

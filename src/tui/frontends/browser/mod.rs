@@ -19,7 +19,7 @@ use crate::tui::state::App;
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::svg::DefaultColors;
 use crate::tui::toolkit::theme::{Palette, Theme};
-use crate::tui::view_model::keymap;
+use crate::tui::view_model::{keymap, web_page};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use screen::PageScreen;
@@ -87,6 +87,12 @@ pub struct Browser<P> {
 struct KeyCapture {
     is_typing: bool,
     chords: String,
+}
+
+/// Why [`open`] could not open this address, if so. The page then keeps the window that it has.
+pub fn refusal_of(address: &str) -> Option<String> {
+    let entropy = 0;
+    address::simulation_for(address, entropy).err()
 }
 
 /// Opens a window on a page. It resumes the stored run if there is one, or else opens what the URL asks for.
@@ -160,6 +166,10 @@ impl<P: WebPage> Window<Browser<P>> {
         if reduces_motion != self.device.reduces_motion {
             self.device.reduces_motion = reduces_motion;
             self.app.preferences.set_motion(!reduces_motion);
+        }
+        let ui = &mut self.app.ui;
+        for message in [ui.status.text_mut(), ui.prompt.error_mut()].into_iter().flatten() {
+            web_page::reword(message);
         }
         self.device.screen.set_palette(self.app.preferences.theme.palette);
         let Ok(()) = self.draw_if_due();
@@ -242,7 +252,8 @@ impl<P: WebPage> Device for Browser<P> {
     }
 
     fn open(&mut self, _: &str) -> Result<Simulation, String> {
-        Err("there is no such play; to open a file, drop it on this page".to_owned())
+        Err("there is no such play; to open a file, drop it on this page, or press Ctrl-O"
+            .to_owned())
     }
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {

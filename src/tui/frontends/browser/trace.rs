@@ -10,6 +10,7 @@ use crate::sim::play::parse_bytes;
 use crate::tui::frontends::trace::{TraceLoopRequest, TraceWindow};
 use crate::tui::toolkit::pace::{FRAME_MIN, TickPacer};
 use crate::tui::toolkit::theme::{Palette, Theme};
+use crate::tui::view_model::web_page;
 
 /// Whether a file is a play or a saved run. An empty file is more likely a trace that nothing was written to.
 pub fn is_play(bytes: &[u8]) -> bool {
@@ -46,11 +47,12 @@ impl DroppedTrace {
         size: (u16, u16),
         mut page: P,
     ) -> Result<TracePage<P>, String> {
-        let replay = TraceReplay::of(self.readers(), &parse_spellings(options)?);
-        if replay.steps.is_empty()
-            && let TraceOutcome::CannotJudge(doubt) = &replay.judgement.outcome
-        {
-            return Err(doubt_text(doubt));
+        let mut replay = TraceReplay::of(self.readers(), &parse_spellings(options)?);
+        if let TraceOutcome::CannotJudge(doubt) = &mut replay.judgement.outcome {
+            if replay.steps.is_empty() {
+                return Err(doubt_text(doubt));
+            }
+            web_page::reword(&mut doubt.why);
         }
         let mut window = TraceWindow::new(replay, self.names);
         window.preferences.in_browser = true;
@@ -102,7 +104,9 @@ impl TraceSummary {
 }
 
 fn doubt_text(doubt: &Doubt) -> String {
-    format!("Cannot be judged: {}.", doubt.why)
+    let mut why = doubt.why.clone();
+    web_page::reword(&mut why);
+    format!("Cannot be judged: {why}.")
 }
 
 /// Reads options as they are pasted from the judge's advice. The word `--field` may be left out.
@@ -158,6 +162,11 @@ impl<P: WebPage> TracePage<P> {
     pub fn resize(&mut self, size: (u16, u16)) -> Option<u64> {
         self.screen.resize(size);
         self.take_turn(b"")
+    }
+
+    /// Shows a warning until the next key.
+    pub fn warn(&mut self, message: &str) {
+        self.window.say(message);
     }
 
     /// Whether the user has closed the trace.

@@ -120,6 +120,8 @@ static BINDINGS: &[Binding] = &[
         .help("q", "quit")
         .footer(6, "q", "quit")
         .in_browser("leave the trace"),
+    // The web page handles this key itself.
+    row(&[]).help("Ctrl-O", "").footer(6, "Ctrl-O", "").in_browser("next file"),
     row(&[
         (&[Char('c')], Command::AskLoop(TraceLoopRequest::Quit)),
         (&[Char('z')], Command::AskLoop(TraceLoopRequest::Suspend)),
@@ -154,7 +156,7 @@ pub(super) fn command(key: Key, mode: Mode) -> Option<Command> {
 
 /// The lines of the help.
 pub(super) fn help(in_browser: bool) -> impl Iterator<Item = Hint> {
-    BINDINGS.iter().filter_map(move |binding| Some(binding.adapt(binding.help?, in_browser)))
+    BINDINGS.iter().filter_map(move |binding| binding.adapt(binding.help?, in_browser))
 }
 
 /// The hints of the footer in this mode, from left to right.
@@ -162,7 +164,7 @@ pub(super) fn footer(mode: Mode, in_browser: bool) -> impl Iterator<Item = Hint>
     let mut hints = Vec::new();
     for binding in bindings_in(mode) {
         if let Some((position, hint)) = binding.footer {
-            hints.push((position, binding.adapt(hint, in_browser)));
+            hints.extend(binding.adapt(hint, in_browser).map(|hint| (position, hint)));
         }
     }
     hints.sort_by_key(|(position, _)| *position);
@@ -206,11 +208,11 @@ impl Binding {
         Self { browser_text: Some(text), ..self }
     }
 
-    /// Replaces the hint's text with `browser_text` in a web page.
-    fn adapt(&self, hint: Hint, in_browser: bool) -> Hint {
+    /// Replaces the hint's text with `browser_text` in a web page. Elsewhere, a hint without a text is left out.
+    fn adapt(&self, hint: Hint, in_browser: bool) -> Option<Hint> {
         match self.browser_text {
-            Some(text) if in_browser => Hint { text, ..hint },
-            _ => hint,
+            Some(text) if in_browser => Some(Hint { text, ..hint }),
+            _ => Some(hint).filter(|hint| !hint.text.is_empty()),
         }
     }
 }

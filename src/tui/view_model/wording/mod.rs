@@ -4,4 +4,5 @@ mod feed_words;
 pub(crate) mod latency;
 pub(crate) mod rpc_lines;
 pub(crate) mod shorten;
+pub(crate) mod web_page;
 pub(crate) mod words;
