@@ -121,11 +121,11 @@ fn answers(
 }
 
 fn standing(exercise: &Result<Exercise, String>, answers: &[Answer], text: &str) -> Standing {
-    if answers.iter().any(|answer| answer.claims_impossible) {
-        return Standing::Claim;
-    }
     let unreadable = |why| Standing::Rejected(Judgement::Unreadable(why));
     let (exercise, hand_in) = match (exercise, parse_bytes(text.as_bytes())) {
+        (_, Ok(_)) if answers.iter().any(|answer| answer.claims_impossible) => {
+            return Standing::Claim;
+        }
         (Ok(exercise), Ok(hand_in)) => (exercise, hand_in),
         (Err(reason), _) => return unreadable(reason.clone()),
         (_, Err(error)) => return unreadable(error.fault.to_string()),

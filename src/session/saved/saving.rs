@@ -19,6 +19,7 @@ use crate::sim::cluster::{EventBuffer, NodeView, Setup};
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::field::Field;
 use crate::sim::play::log_literal::LogLiteral;
+use crate::sim::play::parse_play;
 use crate::sim::play::print::{minimal_header_lines, saved_header};
 use crate::sim::play::run::Run;
 use crate::sim::play::statement::{
@@ -159,13 +160,30 @@ pub enum SaveError {
         "the window has not loaded the start of this run, which is only in the servers' records"
     )]
     WithoutStart,
+    /// No play can say what was done, as when a statement names a server that only another branch has started.
+    #[error("the file would not open again, so it was not written")]
+    Unreadable,
 }
 
-/// Saves the run for [`open_at_end`]: as a play with expectations, or as a session if it is too long for a play.
+/// Saves the run for [`open_at_end`]: as a play with expectations, or as a session if no play can hold it.
 pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
     match play_text(simulation, title) {
-        Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => Ok(whole_text(simulation)),
+        Err(error) => session_instead(simulation, error),
         text => text,
+    }
+}
+
+/// The text of the session, if that avoids the error with which a play could not be written.
+fn session_instead(simulation: &Simulation, error: SaveError) -> Result<String, SaveError> {
+    match error {
+        SaveError::TooManyStatements(_) | SaveError::TooLong(_) => Ok(whole_text(simulation)),
+        SaveError::Unreadable => {
+            let text = whole_text(simulation);
+            let mut reopened = Simulation::from_session(&text).ok_or(error)?;
+            reopened.finish_opening().map_err(|_| error)?;
+            Ok(text)
+        }
+        SaveError::Travel(_) | SaveError::WithoutStart => Err(error),
     }
 }
 
@@ -229,11 +247,11 @@ pub(crate) fn branch_text(
     let at_end = copy.as_ref().unwrap_or(simulation);
     match play_text_with_next_line(at_end, title) {
         // A session has the play and all branches, and resumes at the current moment.
-        Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => {
-            Ok((whole_text(simulation), SavedExtent { moment, next_line: None, omission: None }))
+        Err(error) => {
+            let text = session_instead(simulation, error)?;
+            Ok((text, SavedExtent { moment, next_line: None, omission: None }))
         }
-        result => {
-            let (text, next_line) = result?;
+        Ok((text, next_line)) => {
             let omission = Omission::of(at_end, simulation);
             Ok((text, SavedExtent { moment, next_line, omission }))
         }
@@ -299,7 +317,7 @@ pub fn found_text(simulation: &Simulation, result: &SearchResult) -> Result<Stri
     with_expectations(text, &expected, &alarms_in_rest_of_tick(simulation))
 }
 
-/// Appends the expectations for now, and those for the end of the current tick.
+/// Appends the expectations for now, and those for the end of the current tick. Fails unless the finished play parses.
 fn with_expectations(
     mut text: String,
     expected: &[String],
@@ -314,6 +332,7 @@ fn with_expectations(
     if text.len() > text_bytes_max(text.as_bytes()) {
         return Err(SaveError::TooLong(text.len()));
     }
+    parse_play(&text).map_err(|_| SaveError::Unreadable)?;
     Ok(text)
 }
 

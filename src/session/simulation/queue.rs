@@ -8,7 +8,7 @@ use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::lesson::waits_for_student;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{Instruction, Statement};
-use crate::sim::play::{Source, parse_line, parse_line_from};
+use crate::sim::play::{NamesInUse, Source, parse_line, parse_line_from};
 
 impl Simulation {
     /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
@@ -79,18 +79,24 @@ impl Simulation {
 
     /// Parses a line of the play language, without queuing it.
     pub fn parse(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
-        parse_line(line, &self.setup, &self.names)
+        parse_line(line, &self.setup, &self.names_now())
     }
 
     /// Like [`Self::parse`], but also accepts the spellings of a prompt, such as `kill 2`.
     pub(crate) fn parse_typed(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
         let source = Source::Prompt { leader: self.view().leader() };
-        parse_line_from(source, line, &self.setup, &self.names)
+        parse_line_from(source, line, &self.setup, &self.names_now())
     }
 
     /// The completions of a line of the play language.
     pub fn complete(&self, line: &str, cursor: usize) -> Vec<Completion> {
-        completion::complete(line, cursor, &self.setup, &self.names)
+        completion::complete(line, cursor, &self.setup, &self.names_now())
+    }
+
+    /// The names that a typed line may use. Only the servers of this moment count: a statement that names a new one may
+    /// have been refused or undone, or lie ahead in the play.
+    fn names_now(&self) -> NamesInUse {
+        self.names.with_servers(self.view().node_count() as u64)
     }
 
     /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted

@@ -2,7 +2,7 @@
 //!
 //! The details are in [`super::life`] for processes, [`super::network`] for links and `super::tick` for ticks.
 
-use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request};
+use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request, RequestTarget};
 use super::bounds::check_timers;
 use super::cluster::{Cluster, EventBuffer};
 use super::event::{Cause, CrashKind, Fact, Loss, Setting};
@@ -55,6 +55,12 @@ impl Cluster {
             Step::Submit(target, request) => {
                 self.check_member_change(request)?;
                 self.submit(*target, request, buffer);
+                // Not an error, and the request has used up its number, because saved runs have such requests.
+                if let RequestTarget::Node(node) = *target
+                    && !self.members.nodes().contains(node)
+                {
+                    return Ok(StepOutcome::Nothing(NoEffect::NoSuchNode(node)));
+                }
             }
             Step::Load(every) => {
                 self.load = every.map(Load::new);

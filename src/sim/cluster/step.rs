@@ -114,6 +114,9 @@ pub enum NoEffect {
     MembersUnknown(NodeId, Index),
     #[error("{0} was removed and has lost its disk, so it needs a new name")]
     UsedName(NodeId),
+    /// A request was sent to a server that no change of members has started.
+    #[error("there is no {0}")]
+    NoSuchNode(NodeId),
 }
 
 /// The reason that a step failed. The cluster is unchanged.

@@ -70,6 +70,11 @@ impl NamesInUse {
         Self { servers, ..Self::default() }
     }
 
+    /// The same request names, with this many servers.
+    pub(crate) fn with_servers(&self, servers: u64) -> Self {
+        Self { requests: self.requests.clone(), servers }
+    }
+
     /// Reserves a name. Returns whether it was free.
     pub fn insert(&mut self, name: Name) -> bool {
         self.requests.insert(name)

@@ -36,7 +36,8 @@ pub fn folded(mut from: Tick, path: Vec<PathInstruction>, keep_last: bool) -> Ve
     let mut names = NamesInUse::default();
     for (index, PathInstruction { instruction, tick }) in path.into_iter().enumerate() {
         let timed = TimedInstruction {
-            may_have_timed_out: tick.0 - from.0 >= QUIET_TICKS_MAX,
+            // The rest of a tick in progress counts as a quiet one, but does not move the clock.
+            may_have_timed_out: tick.0 - from.0 + 1 >= QUIET_TICKS_MAX,
             instruction: without_duplicate_name(instruction, &mut names),
             from,
             to: tick,
