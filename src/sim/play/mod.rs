@@ -71,7 +71,9 @@ pub use field_value::state_line;
 pub use log_literal::{EntryKind, EntryRun, LogLiteral};
 pub use names::{Name, NamesInUse};
 pub use observations::Observations;
-pub(crate) use parse::{Source, parse_line_from, parse_session_line, parse_session_play};
+pub(crate) use parse::{
+    Source, number_mistake, parse_line_from, parse_session_line, parse_session_play,
+};
 pub use parse::{parse_bytes, parse_line, parse_play};
 #[doc(hidden)]
 pub use parse::{parse_play_with_defaults, syntax_errors, with_lf_line_ends};

@@ -229,7 +229,14 @@ fn read_election(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Parse
         return Ok(());
     }
     let min = cursor.need_count()?;
-    cursor.need_symbol(Symbol::Through)?;
+    let is_range = cursor.take_symbol(Symbol::Through);
+    if !is_range {
+        let message = format!(
+            "expected a range such as `{min}..{}`, because each timeout is random",
+            2 * min
+        );
+        return Err(ParseError::custom(cursor.position(), message));
+    }
     let max = cursor.need_number(min..=COUNT_MAX)?;
     setup.node.election_ticks = Some((min, max));
     Ok(())

@@ -145,6 +145,7 @@ pub enum Symbol {
     CloseLog,
     OpenSet,
     CloseSet,
+    Plus,
 }
 
 /// Every spelling of every symbol. Longer ones precede their prefixes; a symbol's last spelling is the one printed.
@@ -171,6 +172,7 @@ pub const SYMBOLS: &[(&str, Symbol)] = &[
     ("│", Symbol::Bar),
     ("|", Symbol::Bar),
     ("*", Symbol::Star),
+    ("+", Symbol::Plus),
     ("[", Symbol::OpenLog),
     ("]", Symbol::CloseLog),
     ("{", Symbol::OpenSet),

@@ -6,6 +6,7 @@ mod editing;
 mod find;
 mod groups;
 mod long_commands;
+mod numbers;
 mod typing;
 mod wording;
 

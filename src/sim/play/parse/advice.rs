@@ -1,5 +1,6 @@
 //! Adds advice to syntax errors, by looking for common mistakes in the surrounding text.
 
+use super::numbers::number_mistake;
 use super::pieces::{Piece, index_at, pieces, statement_at};
 use crate::sim::cluster::LATENCY_MAX;
 use crate::sim::play::names::node_word;
@@ -17,8 +18,8 @@ pub(in crate::sim::play) const SOLUTION_ADVICE: &str =
 const TEXTBOOK_SETTINGS: &str =
     "for Figure 2, write `set noop off; set backtrack one; set pipeline off` in the header";
 
-/// Returns `error` with a more helpful message, if there is one, at the same position. `text` must be normalised.
-pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
+/// Returns `error` with a more helpful message, if there is one, at the same position. `text` is `typed`, normalised.
+pub(super) fn advise(typed: &str, text: &str, error: ParseError) -> ParseError {
     let pieces = pieces(text);
     let Some(index) = index_at(&pieces, error.place) else { return error };
     let with_advice =
@@ -43,6 +44,9 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     }
     if let Some(statement) = intended_latency(piece) {
         let message = format!("to slow only some links, use `{statement}`");
+        return ParseError::custom(error.place, message);
+    }
+    if let Some(message) = number_mistake(&piece.as_typed(typed)) {
         return ParseError::custom(error.place, message);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })

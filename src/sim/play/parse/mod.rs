@@ -11,6 +11,7 @@ mod expand;
 pub(super) mod expected;
 mod fields;
 pub(super) mod header;
+mod numbers;
 mod outline;
 mod pasted;
 mod pieces;
@@ -36,6 +37,7 @@ pub(super) use expand::read_statement;
 use expand::{Expander, lowercased, substitute_counter};
 use expected::Expected;
 use header::read_header;
+pub(crate) use numbers::number_mistake;
 use outline::{Outline, OutlineItem, is_keyword, outline};
 use pasted::normalize;
 pub use pasted::with_lf_line_ends;
@@ -69,7 +71,7 @@ fn parse_normalized(
 }
 
 fn with_advice(text: &str, normalized: &str, error: ParseError) -> ParseError {
-    advice::advise(normalized, quoting::suggest_quotes(text, error))
+    advice::advise(text, normalized, quoting::suggest_quotes(text, error))
 }
 
 /// Parses the part of the text that the outline covers.

@@ -22,6 +22,14 @@ impl Piece<'_> {
         rest.take_while(|c| c.is_alphanumeric() || "_-.$".contains(*c)).collect()
     }
 
+    /// The same columns of the text before it was normalised.
+    pub(super) fn as_typed(&self, typed: &str) -> String {
+        let line = typed.lines().zip(1..).find(|(_, number)| *number == self.position.line);
+        let chars = line.map_or("", |(line, _)| line).chars().zip(1..);
+        let rest = chars.skip_while(|(_, column)| *column < self.position.column).map(|(c, _)| c);
+        rest.take(self.text.chars().count()).collect()
+    }
+
     pub(super) fn verb(&self) -> Option<&'static Verb> {
         verb_named(&self.word_at(self.position).to_lowercase())
     }

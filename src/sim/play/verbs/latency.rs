@@ -1,4 +1,6 @@
 //! The syntax of `latency`. Its last word is always the ticks, although a number can also be a group such as `12`.
+//!
+//! It also accepts what the window prints: `latency s3 +5`, and `latency s4 s5 +3` for all links of both servers.
 
 use super::arguments::{Syntax, spaced};
 use super::faults::need_group;
@@ -35,6 +37,11 @@ fn need_links_and_ticks(cursor: &mut Cursor<'_>) -> Result<(Links, u64), ParseEr
     let first_group: Vec<NodeId> = groups[0].iter().collect();
     let links = match (groups.len(), &first_group[..]) {
         (1, [node]) => Links::Of(*node),
+        (1, _) if cursor.is_symbol(0, Symbol::Plus) => {
+            let others = NodeSet::first(cursor.scope().nodes).difference(groups[0]);
+            let singles = first_group.iter().map(|node| NodeSet::from_iter([*node]));
+            Links::Between(singles.chain([others]).filter(|group| !group.is_empty()).collect())
+        }
         (1, [node, others @ ..]) => {
             // The rest of the message needs the ticks, and completion needs the attempt to read them.
             let ticks = cursor.take_number(0..=LATENCY_MAX)?.unwrap_or(EXAMPLE_TICKS);
@@ -57,8 +64,9 @@ fn check_last_word(cursor: &Cursor<'_>) -> Result<(), ParseError> {
     else {
         return Ok(());
     };
+    let has_links = offset > 0 && !cursor.is_symbol(0, Symbol::Plus);
     let message = match last.as_word().map(printable_word) {
-        Some(word) if offset == 0 && is_number(&word) => format!(
+        Some(word) if !has_links && is_number(&word) => format!(
             "expected the links before the ticks, as in `latency s1 {EXAMPLE_TICKS}`; `set delay` slows all links"
         ),
         Some(word) if is_number(&word) && cursor.is_symbol(offset - 1, Symbol::Bar) => {
@@ -85,6 +93,9 @@ fn need_groups(cursor: &mut Cursor<'_>) -> Result<Vec<NodeSet>, ParseError> {
 }
 
 fn need_ticks(cursor: &mut Cursor<'_>, links: &Links) -> Result<u64, ParseError> {
+    if cursor.is_symbol(0, Symbol::Plus) {
+        cursor.advance();
+    }
     match cursor.take_number(0..=LATENCY_MAX)? {
         Some(ticks) => Ok(ticks),
         None if cursor.is_at_end() => {

@@ -100,6 +100,12 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
         return describe_unknown(app, text)
             .unwrap_or_else(|| error.fault.without_help().to_string());
     };
+    if matches!(verb.word, "title" | "about") {
+        return format!(
+            "`{}` belongs in the header of a play: type `save NAME`, and edit that file. Its title is NAME",
+            verb.word
+        );
+    }
     if !verb.is_statement() && read_new_cluster(app, text).is_ok() {
         return advise_new_cluster(text);
     }
@@ -189,7 +195,10 @@ fn without_filler_word(app: &App, text: &str) -> Option<String> {
     if words.len() > WORDS_MAX || app.simulation.parse_typed(text).is_ok() {
         return None;
     }
-    let mut fillers = (0..words.len()).filter(|&index| typed_server::parse(words[index]).is_none());
+    // A line that ends in a number needs it.
+    let has_count = words.last()?.contains(char::is_numeric);
+    let indexes = 0..words.len() - usize::from(has_count);
+    let mut fillers = indexes.filter(|&index| typed_server::parse(words[index]).is_none());
     fillers.find_map(|index| {
         let mut line = [&words[..index], &words[index + 1..]].concat().join(" ");
         if index == 0
@@ -210,6 +219,9 @@ fn describe_unknown(app: &App, text: &str) -> Option<String> {
     let (word, rest) = first_word(text);
     if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
         return Some(format!("to move in time, type `goto {text}`"));
+    }
+    if text.contains(['|', '│']) && app.simulation.parse(&format!("split {text}")).is_ok() {
+        return Some(format!("did you mean `split {text}`?"));
     }
     if let Some((_, advice)) = FOREIGN_COMMANDS.iter().find(|(words, _)| is_one_of(word, words)) {
         return Some(format!("`{word}` is not a command: {advice}"));

@@ -134,15 +134,13 @@ pub(super) fn read_setting(app: &App, name: &str, value: &str) -> Result<Command
     if let Ok(statements) = app.simulation.parse(&statement) {
         return Ok(Command::Statements(statements));
     }
-    if parse_play(&statement).is_ok() {
-        return Err(advise_new_cluster(&statement));
-    }
+    let Err(error) = parse_play(&statement) else { return Err(advise_new_cluster(&statement)) };
     let row = SETTINGS.iter().find(|row| row.word == name).expect("the other settings have rows");
     let prefix = if row.is_action() { "" } else { "new " };
-    Err(format!(
-        "type a line such as `{prefix}set {name} {}` or `{prefix}set {}`. {}",
-        row.example,
-        row.default_text(),
-        row.sentence
-    ))
+    let examples =
+        format!("`{prefix}set {name} {}` or `{prefix}set {}`", row.example, row.default_text());
+    if value.is_empty() {
+        return Err(format!("type a line such as {examples}. {}", row.sentence));
+    }
+    Err(format!("{}; as in {examples}", error.fault.without_help()))
 }

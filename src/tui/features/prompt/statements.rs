@@ -7,15 +7,24 @@ use super::retries;
 use super::wishes::suggest_command;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
+use crate::sim::play::names::is_number;
 use crate::sim::play::verbs::{verb_called, verb_named};
-use crate::sim::play::{Statement, typed_server};
+use crate::sim::play::{Instruction, Statement, number_mistake, typed_server};
 use crate::tui::features::menu;
 use crate::tui::parsers::quotes::split_unquoted;
 use crate::tui::parsers::{client, first_word, groups, is_one_of, setting};
 use crate::tui::state::App;
 
 pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> {
-    let line = split_unquoted(line, " #").first().copied().unwrap_or_default();
+    let code_and_comments = split_unquoted(line, " #");
+    // The window prints an index as `#2`. As a comment, it would be ignored.
+    if let [code, index] = code_and_comments[..]
+        && is_number(index)
+        && is_one_of(first_word(code).0, "snapshot rot")
+    {
+        return Err(format!("`#` begins a comment: type `{code} {index}`"));
+    }
+    let line = code_and_comments.first().copied().unwrap_or_default();
     let error = match read_as_play(app, line) {
         Ok(statements) => return Ok(Command::Statements(statements)),
         Err(error) => error,
@@ -33,7 +42,8 @@ pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> 
         _ if parts.iter().filter(|part| has_word(part, "as")).count() > 1 => return Err(error),
         [part] => {
             return read_shorthand(app, part).map_err(|error| {
-                retries::advise(app, part).or_else(|| suggest_command(app, part)).unwrap_or(error)
+                let advice = number_mistake(part).or_else(|| retries::advise(app, part));
+                advice.or_else(|| suggest_command(app, part)).unwrap_or(error)
             });
         }
         _ => {}
@@ -67,12 +77,19 @@ pub(super) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, Stri
             && !part.contains('|')
             && groups::groups(part, node_count as u64).is_ok_and(|groups| groups.len() > 1)
     });
+    if statements.iter().any(|statement| matches!(statement.what, Instruction::Back(_))) {
+        return Err("type `back` and its mark on a line of their own".to_owned());
+    }
     for statement in &statements {
         match statement.what.action() {
             Some(Action::Network(NetworkAction::Partition(groups)))
                 if groups.len() == 1 && (has_spaced_groups || groups[0].len() == node_count) =>
             {
                 return Err("put | between the groups of the partition".to_owned());
+            }
+            // The `3` of `3,5` would be read as a server.
+            Some(Action::Network(NetworkAction::Latency(..))) => {
+                number_mistake(line).map_or(Ok(()), Err)?;
             }
             Some(Action::Submit(..)) if has_hash_in_word => {
                 return Err("put a value with # in double quotes".to_owned());

@@ -8,6 +8,7 @@ use super::statements::read_as_play;
 use crate::session::course::lookup;
 use crate::session::course::practice::Problem;
 use crate::sim::play::names::is_number;
+use crate::sim::play::number_mistake;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::{first_word, moment, path, why};
 use crate::tui::state::App;
@@ -88,7 +89,13 @@ fn read_verb(app: &App, verb: &str, rest: &str, line: &str) -> Option<Result<Com
         }
         "figure" if is_number(rest) => Ok(Command::Open(format!("figure-{rest}"))),
         "load" if rest.is_empty() => Ok(Command::ToggleLoad),
-        "load" if rest.contains(['.', '/']) && !rest.contains(';') => open(),
+        "load"
+            if rest.contains(['.', '/'])
+                && !rest.contains(';')
+                && number_mistake(line).is_none() =>
+        {
+            open()
+        }
         "open" | "edit" => open(),
         "e" if !rest.is_empty() && !is_number(rest) => open(),
         "new" => Ok(Command::DefaultCluster),
