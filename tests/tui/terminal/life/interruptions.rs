@@ -2,7 +2,7 @@
 
 use super::{blocked_on_output, measure, repetitions, running, thorough_or_short};
 use crate::support::pty::{ProcessStats, Pty, signal, stats};
-use crate::support::wait::{Deadline, TIMEOUT};
+use crate::support::wait::{Deadline, TIMEOUT, wait_for};
 use std::time::{Duration, Instant};
 
 /// Ticks per 1000 seconds at `x1/4` and at `x256`. At the slow rate, even one extra tick after a stop is detected.
@@ -81,6 +81,54 @@ fn sigtstp_acts_like_ctrl_z() {
             signal(stats::child(pty.pid), "TSTP");
         });
     }
+}
+
+/// Runs a script in which a shell has a stopped job, and checks that `kill` ends it and leaves the terminal alone.
+fn assert_kill_ends_job(start: &str, stop: impl Fn(&mut Pty)) {
+    for (name, code) in [("TERM", 143), ("HUP", 129), ("INT", 130)] {
+        // An interactive shell sends the SIGCONT by itself, and restores the modes of a stopped job's terminal.
+        let script = format!(
+            r#"set -m; modes=$(stty -g); {start}; stty $modes; echo stopped; read line; kill -{name} %1; kill -CONT %1
+            read line; wait %1; echo ended $?"#
+        );
+        let mut pty = Pty::in_a_shell(&script, &[]);
+        stop(&mut pty);
+        pty.wait_for("stopped");
+        let children = std::fs::read_to_string(format!("/proc/{0}/task/{0}/children", pty.pid));
+        let job = children.expect("the shell runs").trim().to_owned();
+        pty.press("\r");
+        wait_for("the job to end", || {
+            let stat = std::fs::read_to_string(format!("/proc/{job}/stat"));
+            stat.map_or(true, |stat| stat.contains(") Z ")).then_some(())
+        });
+        pty.press("\r");
+        pty.wait_for(&format!("ended {code}"));
+        pty.assert_restored();
+        pty.end();
+    }
+}
+
+#[test]
+fn kill_ends_a_stopped_job() {
+    let ctrl_z = |pty: &mut Pty| {
+        pty.wait_for("PAUSED");
+        pty.press("\x1a");
+    };
+    for _ in 0..repetitions() {
+        assert_kill_ends_job(r#""$0""#, ctrl_z);
+        assert_kill_ends_job(r#""$0"; bg; wait %1"#, ctrl_z);
+        assert_kill_ends_job(r#""$0" & wait %1"#, |_| {});
+        assert_kill_ends_job(r#""$0""#, |pty| {
+            pty.wait_for("PAUSED");
+            signal(stats::child(pty.pid), "STOP");
+        });
+    }
+}
+
+#[test]
+fn a_job_that_was_continued_in_the_background_stops_again_and_comes_back() {
+    let script = JOB.replace("echo stopped", "bg; wait %1; echo stopped");
+    assert_stops_and_comes_back(opened_as_a_job(&script), |pty| pty.press("\x1a"));
 }
 
 #[test]

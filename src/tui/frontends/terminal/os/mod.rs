@@ -7,8 +7,8 @@ mod system;
 // The terminal.
 pub(super) use system::{
     Input, Output, allow_text_selection, check_terminal, complete_info, disable_raw_mode,
-    discard_output, enable_raw_mode, input, interrupt_main_thread, make_sane_if_raw, output,
-    reopen_input, size,
+    discard_output, enable_raw_mode, input, interrupt_main_thread, is_in_background,
+    make_sane_if_raw, output, reopen_input, size, wait_for_foreground, wait_for_input,
 };
 
 // Signals and other programs.

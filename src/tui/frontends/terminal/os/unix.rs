@@ -5,12 +5,13 @@ use crate::tui::frontends::terminal::clipboard::{pipe_into, wait_briefly};
 use crate::tui::frontends::terminal::environment::is_set;
 use crate::tui::frontends::terminal::process_ids::ProcessIds;
 use crate::tui::toolkit::terminal_info::TerminalInfo;
+use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
-use rustix::process::{Signal, getpid, getsid, kill_current_process_group, kill_process};
+use rustix::process::{Signal, getpgrp, getpid, getsid, kill_current_process_group, kill_process};
 use rustix::termios::{
-    Action, InputModes, LocalModes, OptionalActions, OutputModes, QueueSelector, tcflow, tcflush,
-    tcgetattr, tcsetattr,
+    Action, InputModes, LocalModes, OptionalActions, OutputModes, QueueSelector, tcdrain, tcflow,
+    tcflush, tcgetattr, tcgetpgrp, tcsetattr,
 };
 use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
@@ -24,7 +25,7 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
+pub(crate) use crossterm::terminal::enable_raw_mode;
 pub(crate) use signal_hook::consts::SIGHUP;
 pub(crate) use signal_hook::low_level::exit as exit_now;
 
@@ -62,6 +63,22 @@ pub(crate) fn check_terminal() -> Result<(), &'static str> {
     Ok(())
 }
 
+/// Whether another job has the terminal, as after Ctrl-Z and `bg` or `kill %1`. Its modes then belong to that job.
+pub(crate) fn is_in_background() -> bool {
+    tcgetpgrp(io::stdin()).is_ok_and(|group| group != getpgrp())
+}
+
+/// Has the kernel stop the program for as long as it is in the background. Call this before [`notices`].
+pub(crate) fn wait_for_foreground() {
+    if is_in_background() {
+        let _ = tcdrain(io::stdin());
+    }
+}
+
+pub(crate) fn disable_raw_mode() -> io::Result<()> {
+    if is_in_background() { Ok(()) } else { crossterm::terminal::disable_raw_mode() }
+}
+
 /// Does nothing: a Unix terminal allows selecting text whenever mouse reporting is off.
 pub(crate) fn allow_text_selection(_is_allowed: bool) {}
 
@@ -86,6 +103,9 @@ pub(crate) fn make_sane_if_raw() -> bool {
 /// Discards unread output, and lets blocked writes go on. If nothing reads the terminal, this is the only way to free its
 /// buffer.
 pub(crate) fn discard_output() {
+    if is_in_background() {
+        return;
+    }
     // These calls fail only if the tty is gone.
     let stdout = io::stdout();
     let _ = tcflush(&stdout, QueueSelector::OFlush);
@@ -106,6 +126,12 @@ pub(crate) fn output() -> io::Result<File> {
 
 pub(crate) fn input() -> io::Result<Input> {
     Ok(File::from(io::stdin().as_fd().try_clone_to_owned()?))
+}
+
+/// Blocks until there is something to read. `kill %1` continues a stopped job in the background, where a blocked `read`
+/// would stop it again at once. `poll` does not.
+pub(crate) fn wait_for_input(input: &Input) {
+    while poll(&mut [PollFd::new(input, PollFlags::IN)], None) == Err(Errno::INTR) {}
 }
 
 pub(crate) fn reopen_input() -> io::Result<Input> {
@@ -195,11 +221,16 @@ pub(crate) fn reraise(signal: i32) {
 /// Catches signals from now on. The iterator blocks until the next one.
 pub(crate) fn notices(
     is_continued: &Arc<AtomicBool>,
+    is_ending: &Arc<AtomicBool>,
 ) -> io::Result<impl Iterator<Item = Notice> + use<>> {
     // Set `is_continued` in the signal handler, not on the signal thread. SIGCONT resumes all threads at once, so the
     // main loop could otherwise miss the flag, and run ticks for the time that the process was stopped.
     signal_hook::flag::register(SIGCONT, Arc::clone(is_continued))?;
-    let mut signals = Signals::new([SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGTSTP, SIGCONT, SIGWINCH])?;
+    let endings = [SIGTERM, SIGINT, SIGHUP, SIGQUIT];
+    for signal in endings {
+        signal_hook::flag::register(signal, Arc::clone(is_ending))?;
+    }
+    let mut signals = Signals::new(endings.into_iter().chain([SIGTSTP, SIGCONT, SIGWINCH]))?;
     Ok(std::iter::repeat_with(move || signals.wait()).flatten().map(|signal| match signal {
         SIGTSTP => Notice::Suspend,
         SIGCONT => Notice::Continued,

@@ -195,7 +195,10 @@ impl Read for Input {
 }
 
 /// Catches Ctrl-Break from now on. Closing the console ends the program at once, but the run is saved with every frame.
-pub(crate) fn notices(_is_continued: &Arc<AtomicBool>) -> io::Result<mpsc::IntoIter<Notice>> {
+pub(crate) fn notices(
+    _is_continued: &Arc<AtomicBool>,
+    _is_ending: &Arc<AtomicBool>,
+) -> io::Result<mpsc::IntoIter<Notice>> {
     let (sender, receiver) = mpsc::channel();
     let _ = NOTICES.set(sender);
     ctrlc::set_handler(|| notify(Notice::End(SIGINT))).map_err(io::Error::other)?;
@@ -217,6 +220,14 @@ pub(crate) fn has_a_shell_that_waits() -> bool {
 }
 
 pub(crate) fn stop_the_job() {}
+
+pub(crate) fn is_in_background() -> bool {
+    false
+}
+
+pub(crate) fn wait_for_foreground() {}
+
+pub(crate) fn wait_for_input(_input: &Input) {}
 
 pub(crate) fn background_command(program: &str) -> Command {
     Command::new(program)
