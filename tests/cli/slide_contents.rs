@@ -285,3 +285,30 @@ fn a_sentence_from_the_right_stays_whole_around_a_command() {
         assert!(!html_of_file(&format!("note \"{english}\""), &[]).contains("x2067"), "{english}");
     }
 }
+
+#[test]
+fn keys_that_run_from_the_right_keep_their_order() {
+    let html =
+        html(&["--do", r#"cluster 3; elect s1; settle; submit del "א"; submit "ב"=1; settle"#]);
+    assert!(html.contains("del א&#x200e;, ב&#x200e;=1"));
+    let html = html_of_file(r#"note "s1 gets set \"א\" \"ב\" first""#, &[]);
+    assert!(html.contains("\"א&#x200e;\" \"ב&#x200e;\""));
+}
+
+#[test]
+fn an_entry_is_no_sentence_from_the_right_however_many_words_it_has() {
+    for command in [r#"del "א ב ג""#, r#"get "مفتاح طويل جدا""#, r#"x="אב גד הו זח""#]
+    {
+        let statements = format!("cluster 3; elect s1; settle; submit {command}; settle");
+        for options in [&[][..], &["--ascii"]] {
+            let svg =
+                run(&[&["--do", &statements, "--size", "120x30", "--svg", "-"], options].concat())
+                    .out;
+            let isolated = svg.split("&#x2067;").skip(1).filter_map(|rest| rest.split('<').next());
+            for phrase in isolated {
+                assert!(!["del ", "get ", "="].iter().any(|it| phrase.contains(it)), "{phrase}");
+            }
+            assert!(svg.contains(command.rsplit(' ').nth(1).expect("it has several words")));
+        }
+    }
+}

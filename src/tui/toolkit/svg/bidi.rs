@@ -43,10 +43,17 @@ pub(super) fn runs_from_right(text: &str) -> bool {
     let votes = prose.iter().chain(prose.first()).filter(|is_from_right| **is_from_right).count();
     // The words may also be parts of a key or a value that has spaces.
     let letters_in_notation = |word| split_notation(word).map_or(0, |[_, it, _]| letters(it));
-    let in_notation: Vec<_> = text.split_whitespace().map(letters_in_notation).collect();
-    2 * votes > prose.len() + 1
-        && letters(text) > 2 * in_notation.iter().sum::<usize>()
-        && in_notation[0] == 0
+    let in_notation: usize = text.split_whitespace().map(letters_in_notation).sum();
+    2 * votes > prose.len() + 1 && letters(text) > 2 * in_notation && !is_entry(text)
+}
+
+/// Whether a phrase is a log entry or a command, however many words its key or value has.
+fn is_entry(text: &str) -> bool {
+    let mut words = text.split_whitespace().skip_while(|word| matches!(*word, "✓" | "*"));
+    let first = words.next().unwrap_or_default();
+    let is_term = first.starts_with('|') || first.ends_with('✓');
+    let is_write = split_notation(first).is_some_and(|[_, it, _]| it.contains(is_right_to_left));
+    is_term || is_write || matches!(first, "set" | "del" | "get" | "read" | "peek")
 }
 
 /// Escapes a phrase, and isolates it from its neighbours if it runs from the right. So is any notation within it.
@@ -54,8 +61,10 @@ pub(in crate::tui::toolkit) fn xml_phrase(text: &str) -> String {
     if !text.contains(is_right_to_left) || !runs_from_right(text) {
         return xml_commands(text);
     }
-    let isolated = |word| match split_notation(word).map(|parts| parts.map(xml_commands)) {
+    let isolated = |word| match split_notation(word) {
         Some([before, notation, after]) => {
+            let [before, after] = [before, after].map(xml_text);
+            let notation = xml_commands(notation);
             format!("{before}{LEFT_TO_RIGHT_ISOLATE}{notation}{END_OF_ISOLATE}{after}")
         }
         None => xml_text(word),
@@ -65,22 +74,27 @@ pub(in crate::tui::toolkit) fn xml_phrase(text: &str) -> String {
 }
 
 /// Escapes text that runs from the left, and keeps its commands and indexes in order: without marks, a viewer would draw
-/// the `=5` of `KEY=5` to the left of a key in Hebrew or Arabic.
+/// the `=5` of `KEY=5` to the left of a key in Hebrew or Arabic, and swap two such keys with only a comma between them.
 pub(in crate::tui::toolkit) fn xml_commands(text: &str) -> String {
-    let xml = xml_text(text);
     if !text.contains(is_right_to_left) {
-        return xml;
+        return xml_text(text);
     }
     let mut marked = String::new();
-    for word in xml.split_inclusive(' ') {
+    let mut follows_right_to_left = false;
+    for word in text.split_inclusive(' ') {
         if word.contains('=') && marked.contains('=') {
             marked.push_str(LEFT_TO_RIGHT_MARK);
         }
-        for character in word.chars() {
-            if matches!(character, '=' | '#') {
+        for (offset, character) in word.char_indices() {
+            let is_within_word = offset > 0 && word[offset..].contains(char::is_alphanumeric);
+            let is_separator = character.is_ascii_punctuation() && !is_within_word;
+            if matches!(character, '=' | '#') || (follows_right_to_left && is_separator) {
                 marked.push_str(LEFT_TO_RIGHT_MARK);
+                follows_right_to_left = false;
+            } else if character.is_alphabetic() {
+                follows_right_to_left = is_right_to_left(character);
             }
-            marked.push(character);
+            marked.push_str(&xml_text(character.encode_utf8(&mut [0; 4])));
         }
     }
     marked
