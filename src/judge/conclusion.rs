@@ -77,6 +77,7 @@ impl Judge {
             progress: self.facts.progress(),
             missing_line: accusation.and_then(|accusation| accusation.missing_line.clone()),
             mistake: accusation.and_then(|accusation| accusation.mistake),
+            has_change_of_voters: self.facts.coverage.has_change_of_voters,
             reading: Vec::new(),
         }
     }

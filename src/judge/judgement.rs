@@ -20,6 +20,7 @@ pub struct TraceJudgement {
     /// How the fields without a known spelling were read: one phrase for each type of message.
     pub reading: Vec<String>,
     pub(super) mistake: Option<Mistake>,
+    pub(super) has_change_of_voters: bool,
 }
 
 impl TraceJudgement {
@@ -33,6 +34,7 @@ impl TraceJudgement {
             missing_line: None,
             reading: Vec::new(),
             mistake: None,
+            has_change_of_voters: false,
         }
     }
 
@@ -44,6 +46,21 @@ impl TraceJudgement {
         match self.mistake {
             Some(mistake) => Some(mistake.advice()),
             None => verdict.causes.first().map(|cause| cause.advice()),
+        }
+    }
+
+    /// Sentences about the causes that the judge cannot check in this trace. `None` if there are none, or if the trace
+    /// cannot be judged.
+    pub fn unchecked(&self) -> Option<&'static str> {
+        match self.outcome {
+            TraceOutcome::Broken(_) if self.has_change_of_voters => Some(
+                "The voters change in this trace, and the rules for such a change were not checked. One of those, such as \
+                 both-majorities or one-change-at-a-time, may be the real cause.",
+            ),
+            TraceOutcome::NothingProved if self.has_change_of_voters => Some(
+                "The voters change in this trace, and the rules for such a change were not checked.",
+            ),
+            _ => None,
         }
     }
 

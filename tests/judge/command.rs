@@ -137,3 +137,23 @@ fn the_manuals_sample_passes_and_without_its_append_is_told_what_is_missing() {
     let ran = run_with(&["judge", "-"], election.join("\n").as_bytes());
     assert!(ran.code == 0 && ran.out.contains("1 leader"), "{}", ran.out);
 }
+
+#[test]
+fn a_verdict_says_that_a_change_of_voters_was_not_checked() {
+    let verdicts = |args: &[&str]| {
+        let trace = run(&[&["run", "--messages"], args].concat()).out;
+        let folder = Folder::with(&[("run.log", trace.as_bytes())]);
+        let window = run(&[&folder.path_string("run.log"), "--print", "--size", "120x40"]).out;
+        (judge_in(&folder, &["run.log"]).1, judge_in(&folder, &["--json", "run.log"]).1, window)
+    };
+    for rule in ["both-majorities", "joint-commits-first", "one-change-at-a-time"] {
+        let (text, json, window) = verdicts(&[&format!("rules/{rule}")]);
+        assert!(
+            [&text, &json, &window].iter().all(|it| it.contains("The voters change")),
+            "{text}{window}"
+        );
+        assert!(text.contains("may be the real cause"), "{text}");
+    }
+    assert!(verdicts(&["--mended", "rules/both-majorities"]).0.contains("were not checked"));
+    assert!(!verdicts(&["rules/candidate-up-to-date"]).0.contains("not checked"));
+}

@@ -42,6 +42,9 @@ pub struct Coverage {
     /// An entry's index field has matched its position in an append, so that field really is the log index.
     pub(super) has_entry_indexes: bool,
     pub(super) has_members: bool,
+    /// The first voters that a `members` line lists.
+    pub(super) first_voters: Option<Vec<NameId>>,
+    pub(in crate::judge) has_change_of_voters: bool,
     pub(super) has_replies_without_id: bool,
     /// How many requests have arrived.
     pub(super) arrivals: u64,

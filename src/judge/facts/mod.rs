@@ -146,6 +146,14 @@ impl TraceFacts {
         voters.sort();
         voters.dedup();
         self.coverage.has_members = true;
+        if !voters.is_empty() {
+            self.coverage.has_change_of_voters |= match &self.coverage.first_voters {
+                Some(first) => *first != voters,
+                // Until now, all servers were taken for voters.
+                None => !self.leaderships.is_empty(),
+            };
+            self.coverage.first_voters.get_or_insert_with(|| voters.clone());
+        }
         let server = self.server(id);
         let is_first_config = server.configs.is_empty();
         server.is_newcomer |= is_first_config && !voters.contains(&id);

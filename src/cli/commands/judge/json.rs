@@ -9,7 +9,8 @@ records! {
     "judgement", "The verdict is broken, nothing-proved or cannot-judge; `text` says what is proved, or why nothing can \
         be. `proof` is certain or unless-a-line-is-missing; in the second case `missing_line` says which line would \
         clear the server. `reading` says how fields without a known spelling were read. \
-        `rule` is the likely cause and `causes` lists all that fit; none of them is proved. `evidence` and `notes` \
+        `rule` is the likely cause and `causes` lists all that fit; none of them is proved, and \
+        `unchecked` names causes that could not be checked. `evidence` and `notes` \
         are arrays of file, line and text, with `suspect`, or with `times` and `hint`. `progress` has stalled, file, line, \
         text, leaders and refusals. Fields that do not apply are null or empty.",
     #[derive(Default)]
@@ -18,6 +19,7 @@ records! {
         causes: Vec<&'static str>, invariant: Option<String>, evidence: Vec<Value>, advice: Option<&'static str>,
         play: Option<String>, lines: u64, servers: u64, requests: u64, leaders: u64, committed: u64, notes: Vec<Value>,
         progress: Option<Value>, proof: Option<&'static str>, missing_line: Option<&'a str>, reading: Vec<&'a str>,
+        unchecked: Option<&'static str>,
     }
 }
 
@@ -34,6 +36,7 @@ pub fn to_json(trace: &JudgedTrace) -> String {
         notes: notes(trace),
         missing_line: judgement.missing_line.as_deref(),
         reading: judgement.reading.iter().map(String::as_str).collect(),
+        unchecked: judgement.unchecked(),
         ..JudgementLine::default()
     };
     let mut line = None;

@@ -104,6 +104,7 @@ fn print_proof(proof: &Proof<'_>, field_args: &FieldArgs, out: &mut Output) {
         cause.source(),
         cause.brief()
     ));
+    print_unchecked(trace, out);
     let invariant = match verdict.invariant {
         Some(invariant) => format!(" That violates {invariant}."),
         None => String::new(),
@@ -133,6 +134,12 @@ fn print_proof(proof: &Proof<'_>, field_args: &FieldArgs, out: &mut Output) {
     out.line(&format!("  What the rule is for: granary-tui {}", cause.play()));
 }
 
+fn print_unchecked(trace: &JudgedTrace, out: &mut Output) {
+    if let Some(unchecked) = trace.judgement.unchecked() {
+        print_paragraph(unchecked, out);
+    }
+}
+
 fn has_stalled(trace: &JudgedTrace) -> bool {
     trace.judgement.outcome == TraceOutcome::NothingProved && trace.judgement.progress.has_stalled
 }
@@ -146,6 +153,7 @@ fn print_in_brief(trace: &JudgedTrace, out: &mut Output) {
         trace.names.join(" "),
         judgement.totals
     ));
+    print_unchecked(trace, out);
     for note in judgement.notes.iter().filter(|note| !note.is_hint) {
         print_note(trace, note, out);
     }
@@ -171,6 +179,7 @@ fn print_nothing_proved(trace: &JudgedTrace, stalls_requested: bool, out: &mut O
     let totals = trace.judgement.totals;
     let progress = &trace.judgement.progress;
     out.line(&format!("{}: no broken rule is proved: {totals}", trace.names.join(" ")));
+    print_unchecked(trace, out);
     let shows_stalls = stalls_requested || progress.has_stalled;
     for note in trace.judgement.notes.iter().filter(|note| shows_stalls || !note.is_hint) {
         print_note(trace, note, out);

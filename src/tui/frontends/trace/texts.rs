@@ -107,6 +107,9 @@ fn add_proof(window: &TraceWindow, verdict: &TraceVerdict, rows: &mut Rows) {
     let theme = &window.preferences.theme;
     let cause = verdict.causes[0];
     rows.paragraph(&format!("Likely cause: {} ({})", cause.word(), cause.source()), theme.lost());
+    if let Some(unchecked) = window.replay.judgement.unchecked() {
+        rows.paragraph(unchecked, theme.text());
+    }
     if let Some(advice) = window.replay.judgement.advice() {
         rows.paragraph(&format!("In your code: {advice}"), theme.text());
     }
