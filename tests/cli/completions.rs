@@ -17,6 +17,14 @@ const CASES: &[(&str, &str)] = &[
     ("figure-7 late-ap", "late-ap"),
     ("--last late-ap", "late-append"),
     ("--color alw", "always"),
+    ("--color=alw", "--color=always"),
+    ("--theme=da", "--theme=dark"),
+    ("--color=never late-ap", "late-append"),
+    ("--last=2 --pri", "--print"),
+    ("--svg=mine.p", "--svg=mine.play"),
+    ("--svg=two\\ w", "--svg=two words.log"),
+    ("run --break=one-vote-per", "--break=one-vote-per-term"),
+    ("run --do x=1 --tra", "--trace"),
     ("--speed x25", "x256"),
     ("--seed mine.p", "mine.p"),
     ("--svg two", "two words.log"),
@@ -69,15 +77,10 @@ const EXPANDED_CASES: &[(&str, &str)] = &[
     ("run 'two w", "two words.log"),
 ];
 
-/// Bash splits a word at `=`, and clap's engine does not join the parts again.
-const CASES_EXCEPT_BASH: &[(&str, &str)] =
-    &[("--color=alw", "--color=always"), ("--color=never late-ap", "late-append")];
-
-/// The listed cases for a shell, and every option of the help without its last letter.
-fn cases(shell: &str) -> Vec<(String, String)> {
-    let listed = CASES.iter().chain(if shell == "bash" { &[] } else { CASES_EXCEPT_BASH });
+/// The listed cases, and every option of the help without its last letter.
+fn cases() -> Vec<(String, String)> {
     let mut cases: Vec<_> =
-        listed.map(|(typed, last)| ((*typed).to_owned(), (*last).to_owned())).collect();
+        CASES.iter().map(|(typed, last)| ((*typed).to_owned(), (*last).to_owned())).collect();
     for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
         let options = long_options(&command);
         for option in &options {
@@ -121,7 +124,7 @@ fn assert_completes(shell: &[&str], set_up: &str) {
         r#"for last; do :; done; printf '<%s>\n' "$last" done; }"#
     );
     enter(&format!("cd; {set_up}; {stand_in}; granary-tui\r"), "<done>");
-    for (typed, last) in cases(shell[0]) {
+    for (typed, last) in cases() {
         let shown = enter(&format!("granary-tui {typed}\t\r"), "<done>");
         // A folder gets a slash, and in zsh an option with a value gets an equals sign.
         let has_last = ["", "/", "="].iter().any(|end| shown.contains(&format!("<{last}{end}>")));
@@ -167,7 +170,7 @@ fn fish_completes_each_word_by_its_place() {
         return;
     }
     let folder = folder("fish");
-    let cases = cases("fish");
+    let cases = cases();
     let script = "source _granary-tui
         for typed in $argv; complete -C \"granary-tui $typed\"; echo '<done>'; end";
     let mut fish = clean_command("fish");

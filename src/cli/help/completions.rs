@@ -20,8 +20,18 @@ const PROGRAM: &str = "granary-tui";
 
 // The engine expands no variables and closes no quotes, and zsh would escape its `~`. These additions to its scripts
 // leave such words to the shell's own completion of files.
+// Bash also splits a word at `=` and `:`, and replaces only the last part. The engine needs whole words.
 const BASH_FILES: &str = r#"_granary_tui() {
-    if [[ $2 == \$* ]]; then compopt -o default 2> /dev/null; else _clap_complete_granary_tui "$@"; fi
+    if [[ $2 == \$* ]]; then compopt -o default 2> /dev/null; return; fi
+    local line=" $COMP_LINE" part whole=() option=
+    for part in "${COMP_WORDS[@]:0:COMP_CWORD+1}"; do
+        if [[ $line == [[:space:]]* ]]; then whole+=("$part"); else whole[${#whole[@]}-1]+=$part; fi
+        line=${line#*"$part"}
+    done
+    local COMP_WORDS=("${whole[@]}") COMP_CWORD=$((${#whole[@]} - 1))
+    if [[ ${whole[COMP_CWORD]} == --*=* ]]; then option=${whole[COMP_CWORD]%%=*}=; fi
+    _clap_complete_granary_tui "$1" "$option${2#"$option"}"
+    COMPREPLY=("${COMPREPLY[@]#"$option"}")
 }
 "#;
 /// If zsh autoloads the script from `$fpath`, it does so at the first Tab, so the script must also complete that word.
