@@ -360,7 +360,7 @@ fn advice_after(error: &clap::Error, args: &[OsString]) -> Option<String> {
             (!is_other_command).then(|| WORKSHEET_ADVICE.to_owned())
         }
         ErrorKind::ArgumentConflict if has_extra_word || has_any(&["--seed", "--nodes", "-n"]) => {
-            Problem::with_name(first).map(|_| PROBLEM_ADVICE.to_owned())
+            Problem::named(first, 0)?.ok().map(|_| PROBLEM_ADVICE.to_owned())
         }
         _ => None,
     }

@@ -31,12 +31,14 @@ pub fn join_first_words(args: &mut Vec<OsString>) -> Result<(), String> {
         words.map(|word| word.strip_prefix("--").filter(|it| KINDS.contains(it)).unwrap_or(word));
     let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
     let word_count = words.len();
-    // A single argument is resolved when it is read, unless the parser would take it for the command `practice`.
+    // A single argument is resolved when it is read. `practice` is respelled, or the parser would take it for the command.
     if let [word] = words[..] {
         let wants_help = args.iter().any(|arg| arg == "-h" || arg == "--help");
         if word != PRACTICE || wants_help || sources::is_on_disk(word.as_ref()) {
             return Ok(());
         }
+        args[1] = "practise".into();
+        return Ok(());
     }
     let Some(name) = sources::built_in_name(&words.join(" ")) else { return Ok(()) };
     args.splice(1..=word_count, [name?.into()]);

@@ -1,6 +1,6 @@
 //! The figures of the Raft paper on the command line.
 
-use crate::support::cli::{FAILING_PLAY, Folder, program, run, run_command};
+use crate::support::cli::run;
 use granary::session::course::figures;
 
 #[test]
@@ -18,24 +18,6 @@ fn every_figure_opens_by_its_name() {
     assert!(run(&["figure", "7", "--print"]).out.contains("━ Figure 7: "));
     let ran = run(&["figure-17"]);
     assert!(ran.code == 2 && ran.err.contains("Figures 1 to 16"), "{}", ran.err);
-}
-
-#[test]
-fn a_users_file_still_opens_by_a_name_that_is_now_a_figure() {
-    let own: &[u8] = b"title \"My own\"\ncluster 2\nnote \"mine\"\n";
-    let files = [
-        ("figure-4.play", own),
-        ("figure-16.play", own),
-        ("figure-7.play", FAILING_PLAY.as_bytes()),
-    ];
-    let folder = Folder::with(&files);
-    let in_folder = |words: &[&str]| run_command(program(words).current_dir(folder.path("")), b"");
-    let frame = in_folder(&["--print", "--size", "80x24", "figure-4"]).out;
-    assert!(frame.contains("2 of 2 connected") && !frame.contains("States"), "{frame}");
-    assert!(in_folder(&["run", "figure-16"]).out.contains("mine"));
-    assert!(in_folder(&["figure-16"]).err.contains("not a terminal"));
-    // Figure 7 was always built in.
-    assert_eq!(in_folder(&["run", "figure-7"]).code, 0);
 }
 
 #[test]

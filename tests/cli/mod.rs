@@ -2,6 +2,7 @@
 //!
 //! Every test starts the binary. Tests with a terminal are in `tests/tui/terminal`.
 
+mod bare_names;
 mod completions;
 mod encodings;
 mod escapes;
@@ -18,6 +19,8 @@ mod man;
 pub mod manual;
 mod own_plays;
 mod pictures;
+#[cfg(unix)]
+mod pipes;
 mod practice;
 pub mod readme;
 mod refusals;

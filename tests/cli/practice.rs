@@ -25,7 +25,7 @@ fn a_problem_can_be_named_wherever_a_play_can() {
     for name in ["practice 73", "practice-73", "Practice 073", "practise 73"] {
         assert_eq!(output(&format!("plays {name}")), problem_text(73));
         assert_eq!(output(&format!("run --quiet {name}")), "ok practice 73\n");
-        for command in ["{} --print", "--print {}", "{} --hand-out", "lessons --guide {}"] {
+        for command in ["{} --print", "--print {}", "lessons --guide {}"] {
             let shown = output(&command.replace("{}", name));
             assert!(shown.contains("Practice 73 (Granary "), "{command}: {shown}");
         }
@@ -40,21 +40,44 @@ fn a_problem_can_be_named_wherever_a_play_can() {
 }
 
 #[test]
-fn practice_alone_picks_a_problem_unless_a_file_has_that_name() {
+fn practice_alone_picks_a_problem() {
     let title = |_| output("plays practice").lines().next().map(str::to_owned);
     assert!((0..4).map(title).collect::<BTreeSet<_>>().len() > 1);
     assert!(output("practice --print").contains("Practice "));
 
-    for name in ["practice", "practice.play", "lesson.play", "challenge", "8.play"] {
+    for name in ["lesson.play", "challenge"] {
         let folder = Folder::with(&[(name, b"title \"Tuesday's group\"\nnote \"Hello.\"")]);
         let line = format!("{} --print", name.trim_end_matches(".play"));
         assert!(run_in(&folder, &line).out.contains("Tuesday's group"), "{name}");
+    }
+    for name in ["practice", "practice.play", "8.play", "practice/notes.txt"] {
+        let folder = Folder::with(&[(name, b"note \"Hello.\"")]);
+        assert!(run_in(&folder, "practice --print").out.contains("Practice "), "{name}");
         assert!(run_in(&folder, "practice 8 --print").out.contains("Practice 8 "), "{name}");
     }
-    let folder = Folder::with(&[("practice/notes.txt", b"")]);
-    assert!(run_in(&folder, "practice --print").err.contains("this is a directory"));
-    let folder = Folder::with(&[("practice.play", b"expect safe"), ("8.play", b"expect safe")]);
-    assert_eq!(run_in(&folder, "run -q practice 8").out, "ok practice\nok 8\n");
+}
+
+#[test]
+fn only_the_key_has_the_number_of_a_problem() {
+    let folder = Folder::with(&[("saved.play", problem_text(583_920_417).as_bytes())]);
+    for name in ["practice 583920417", "practice-583920417", "saved.play"] {
+        for command in ["{} --hand-out", "lessons --hand-out {}"] {
+            let sheet = run_in(&folder, &command.replace("{}", name));
+            assert!(sheet.out.starts_with("Practice problem "), "{}", sheet.out);
+            assert!(!(sheet.out + &sheet.err).contains("58392041"), "{command}");
+        }
+        assert!(run_in(&folder, &format!("{name} --guide")).out.contains("Practice 583920417"));
+    }
+}
+
+#[test]
+fn the_teacher_is_told_which_problem_was_picked_for_a_sheet() {
+    for line in ["practice --hand-out", "lessons --hand-out practice"] {
+        let sheet = run(&words(line));
+        let command = sheet.err.split('`').nth(1).expect("it names a command");
+        let again = command.replace("granary-tui ", "").replace("--guide", "--hand-out");
+        assert_eq!(output(&again), sheet.out);
+    }
 }
 
 #[test]

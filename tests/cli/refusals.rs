@@ -165,10 +165,10 @@ fn exceeding_the_budget_exits_with_1_and_names_the_line() {
 }
 
 #[test]
-fn a_file_takes_precedence_over_a_shipped_play_of_the_same_name() {
+fn a_path_means_the_file_and_not_a_shipped_play_of_the_same_name() {
     let folder = Folder::with(&[("figure-7", FAILING_PLAY.as_bytes())]);
-    let mut command = crate::support::cli::program(&["run", "figure-7"]);
+    let mut command = crate::support::cli::program(&["run", "./figure-7"]);
     let output = command.current_dir(folder.path("")).output_or_timeout().expect("it runs");
     assert_eq!(output.status.code(), Some(1));
-    assert!(output.stdout.starts_with(b"FAILED figure-7:2:1: "));
+    assert!(output.stdout.starts_with(b"FAILED ./figure-7:2:1: "));
 }

@@ -85,9 +85,9 @@ fn a_request_that_matches_no_lesson_or_several_says_what_to_type() {
 }
 
 #[test]
-fn a_file_named_like_a_request_for_a_lesson_is_read_as_a_play() {
+fn a_file_named_like_a_request_for_a_lesson_is_read_by_its_path() {
     let folder = Folder::with(&[("lesson 2", b"title \"My own\"\nnote \"Hello.\"\n")]);
-    let ran = run_command(program(&["lesson 2", "--print"]).current_dir(folder.path("")), b"");
+    let ran = run_command(program(&["./lesson 2", "--print"]).current_dir(folder.path("")), b"");
     assert!(ran.out.contains("My own"), "{}{}", ran.out, ran.err);
     assert!(run(&["challenge 5", "--print"]).out.contains("Lost from a majority"));
 }

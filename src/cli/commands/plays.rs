@@ -78,6 +78,7 @@ pub fn objection_to_solution(play: &Play) -> Option<String> {
 /// Prints an exercise without its solutions. Runs them first and fails if one misses its goal, because the
 /// printed copy cannot be checked.
 fn print_exercise(file: &OsStr) -> Result<u8> {
+    sources::warn_of_hidden_file(file);
     let file = &sources::resolve(file).map_err(Error::msg)?;
     let name = sources::display_name(file);
     let text = sources::read_bytes(file).with_context(|| name.clone())?;

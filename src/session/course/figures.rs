@@ -29,9 +29,3 @@ pub fn number_in(text: &str) -> Option<u8> {
 pub fn is_figure(play: &ShippedPlay) -> bool {
     play.name.starts_with(PREFIX)
 }
-
-/// Whether a user's file `NAME.play` takes precedence over the built-in figure of this name. For compatibility, it does
-/// for every figure except 7 and 8.
-pub fn yields_to_file(name: &str) -> bool {
-    named(name).is_some() && !matches!(name, "figure-7" | "figure-8")
-}

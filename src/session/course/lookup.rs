@@ -20,6 +20,18 @@ pub fn usual_name(request: &str, entropy: u64) -> Option<Result<String, String>>
     Some(found?.map(|play| play.name.to_owned()))
 }
 
+/// Like [`usual_name`], but `None` for a request with a folder or an extension, which means a file.
+pub fn name_if_bare(request: &str, entropy: u64) -> Option<Result<String, String>> {
+    if request.contains(['.', '/', '\\']) { None } else { usual_name(request, entropy) }
+}
+
+/// What to tell a user who has opened a built-in play as `name`, if they may have meant a file of theirs.
+pub fn hidden_file_notice(name: &str, is_file: impl Fn(&str) -> bool) -> Option<String> {
+    let path =
+        [format!("{name}.play"), format!("./{name}")].into_iter().find(|path| is_file(path))?;
+    Some(format!("this is the built-in play; for your file, write {}", visible(&path)))
+}
+
 /// Finds a play by its number, or by words from its name or title. Returns `None` if `request` does not ask for one
 /// lesson or challenge. The error is a message for the user.
 pub fn find(request: &str) -> Option<Result<&'static ShippedPlay, String>> {

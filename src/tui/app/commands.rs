@@ -3,8 +3,8 @@
 use crate::raft::ids::NodeId;
 use crate::raft::node::ChangeKind;
 use crate::session::Simulation;
-use crate::session::course::figures;
 use crate::session::course::practice::Problem;
+use crate::session::course::{figures, lookup};
 use crate::session::finding::STATES as DEFAULT_STATE_BUDGET;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::Request;
@@ -174,14 +174,13 @@ impl App {
 
     /// Opens a built-in play, or has the event loop look for a file.
     fn open_by_name(&mut self, name: String) {
-        // The event loop falls back to the built-in play. A web page has no files.
-        let yields_to_file = figures::yields_to_file(&name) || Problem::named(&name, 0).is_some();
-        let may_be_file = yields_to_file && !self.preferences.in_browser;
-        let built_in = figures::named(&name).map_or(name.as_str(), |play| play.name);
-        let is_opened = if may_be_file { false } else { self.open_play(built_in) };
-        if !is_opened {
-            self.outbox.send(LoopRequest::Open(name));
-        }
+        let usual_name = match figures::named(&name) {
+            Some(figure) => Some(figure.name.to_owned()),
+            None => lookup::name_if_bare(&name, self.now).and_then(Result::ok),
+        };
+        let is_built_in = self.open_play(usual_name.as_ref().unwrap_or(&name));
+        let request = if is_built_in { LoopRequest::MentionFile } else { LoopRequest::Open };
+        self.outbox.send(request(name));
     }
 
     /// Starts a search for a condition. Pauses the clock, so that the state found stays on the screen.

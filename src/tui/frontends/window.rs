@@ -7,6 +7,7 @@
 //! from [`crate::tui::view_model::keymap`].
 
 use super::pasted_keys::PastedKeys;
+use crate::session::course::lookup::hidden_file_notice;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::cluster_panes::network::regions::Regions;
@@ -64,6 +65,9 @@ pub trait Device {
     /// The contents of the file that [`Self::write`] would replace, if there is one and it can be read.
     fn existing_file(&mut self, _name: &str) -> Option<Vec<u8>> {
         None
+    }
+    fn is_file(&self, _path: &str) -> bool {
+        false
     }
     /// Writes a file. `overwrite` allows replacing an existing one.
     fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError>;
@@ -366,6 +370,11 @@ impl<D: Device> Window<D> {
             LoopRequest::Open(name) => {
                 let result = self.device.open(name);
                 self.app.opened(name, result);
+            }
+            LoopRequest::MentionFile(name) => {
+                if let Some(notice) = hidden_file_notice(name, |path| self.device.is_file(path)) {
+                    self.app.ui.status.warn(notice);
+                }
             }
             LoopRequest::Nothing | LoopRequest::Quit => {}
         }

@@ -26,6 +26,8 @@ pub enum LoopRequest {
     },
     /// Open this file. Then call [`App::opened`](super::App::opened).
     Open(String),
+    /// The built-in play of this name was opened. Say so if a file has the name too.
+    MentionFile(String),
     Quit,
 }
 

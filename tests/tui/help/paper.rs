@@ -61,13 +61,15 @@ fn digits_choose_lessons_again_once_the_cursor_has_left_the_figures() {
 }
 
 #[test]
-fn open_lets_a_file_come_before_the_new_figures_but_not_in_a_page() {
+fn open_takes_a_figures_name_for_the_built_in_play() {
     let open = |window: &mut TestWindow, name: &str| {
         window.keys(&format!(": open {name}")).press(Key::plain(KeyCode::Enter))
     };
     let mut window = TestWindow::of(5);
-    assert_eq!(open(&mut window, "figure-4"), LoopRequest::Open("figure-4".to_owned()));
-    assert_eq!(open(&mut window, "figure-7"), LoopRequest::Nothing);
+    for name in ["figure-4", "figure-7"] {
+        assert_eq!(open(&mut window, name), LoopRequest::MentionFile(name.to_owned()));
+        assert_eq!(open_name(&window), Some(name));
+    }
     window.app.preferences.in_browser = true;
     open(&mut window, "figure 4");
     assert_eq!(open_name(&window), Some("figure-4"));

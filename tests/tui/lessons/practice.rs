@@ -86,10 +86,10 @@ fn the_prompt_opens_a_problem_by_its_number() {
     window.line("practice");
     assert!(title(&window).starts_with("Practice ") && !title(&window).starts_with("Practice 8 "));
 
-    // The event loop opens a file of this name if there is one.
     window.keys(":").send(&Input::Paste("open practice-12".to_owned()));
     let request = window.press(Key::plain(KeyCode::Enter));
-    assert_eq!(request, LoopRequest::Open("practice-12".to_owned()));
+    assert_eq!(request, LoopRequest::MentionFile("practice-12".to_owned()));
+    assert!(title(&window).starts_with("Practice 12 "));
 }
 
 #[test]

@@ -309,9 +309,9 @@ fn a_challenge_opens_by_its_number_or_name_at_the_prompt() {
 }
 
 #[test]
-fn open_challenge_asks_the_device_so_that_a_file_of_that_name_comes_first() {
+fn open_challenge_opens_the_built_in_one_and_has_a_file_of_that_name_mentioned() {
     let request = TestWindow::of(3).keys(": open challenge 5").press(Key::plain(KeyCode::Enter));
-    assert_eq!(request, LoopRequest::Open("challenge 5".to_owned()));
+    assert_eq!(request, LoopRequest::MentionFile("challenge 5".to_owned()));
 }
 
 #[test]

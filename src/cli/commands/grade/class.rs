@@ -153,7 +153,7 @@ impl<'a> Class<'a> {
     }
 
     fn grade(&self, path: &Path, name: String) -> Entry {
-        let entry = match sources::read_bytes(path.as_os_str()) {
+        let entry = match sources::read_file(path.as_os_str()) {
             Ok(bytes) if bytes.is_empty() => {
                 return Entry::unreadable(path, name, Kind::OtherFile, "this file is empty");
             }

@@ -65,6 +65,7 @@ impl GradeArgs {
 }
 
 pub fn run(args: &GradeArgs) -> Result<u8> {
+    sources::warn_of_hidden_file(&args.exercise);
     let NamedPlay { name, play, .. } = sources::read(&args.exercise)?;
     let exercise = Exercise::of(play).map_err(|reason| anyhow!("{name}: {}", visible(&reason)))?;
     let mut class = Class::new(&exercise);

@@ -5,6 +5,7 @@ use crate::cli::commands::window::args::WindowArgs;
 use crate::cli::commands::window::screen::{open_screen, printing_theme};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
+use crate::cli::pipe::Pipe;
 use crate::cli::sources::{STDIN, display_name};
 use crate::judge::TraceOutcome;
 use crate::judge::replay::TraceReplay;
@@ -15,21 +16,26 @@ use crate::tui::toolkit::theme::Palette;
 use anyhow::{Context, Result, anyhow, bail};
 use std::path::Path;
 
-/// Opens the trace that the options name, and returns the exit code. Returns `None` if the file is not a trace.
-pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
+/// Opens the trace that the options name, and returns the exit code. Returns `None` if the file is not a trace. `pipe` is the
+/// first file, if that was opened already.
+pub fn open_trace(args: &WindowArgs, pipe: Option<Pipe>) -> Result<Option<u8>> {
     let has_trace_options = args.trace.are_given();
     let files: Vec<_> = args.start.file.iter().chain(&args.trace.merge).collect();
-    let may_be_trace =
-        has_trace_options || files.first().is_some_and(|file| Path::new(file).is_file());
+    let may_be_trace = has_trace_options
+        || pipe.is_some()
+        || files.first().is_some_and(|file| Path::new(file).is_file());
     if !may_be_trace {
         return Ok(None);
     }
-    if files.is_empty() || files.iter().any(|file| *file == STDIN) {
+    if files.is_empty() || (!args.print && files.iter().any(|file| *file == STDIN)) {
         bail!("name the file of a trace: the window needs standard input for its keys");
     }
+    if files.iter().filter(|file| **file == STDIN).count() > 1 {
+        bail!("-: standard input can be read only once");
+    }
     let names: Vec<_> = files.iter().map(|file| display_name(file)).collect();
-    let mut sources = Vec::new();
-    for file in files {
+    let mut sources = Vec::from_iter(pipe.map(Pipe::into_reader));
+    for file in &files[sources.len()..] {
         sources.push(open(file).map_err(|reason| anyhow!("{}: {reason}", display_name(file)))?);
     }
     let replay = TraceReplay::of(sources, &args.trace.field_args.spellings());

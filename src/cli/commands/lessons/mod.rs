@@ -10,7 +10,7 @@ mod state_table;
 pub mod worksheet;
 
 use crate::cli::exit::SUCCESS;
-use crate::cli::output::Output;
+use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
 use crate::raft::text::visible;
@@ -27,6 +27,7 @@ use crate::sim::play::{Instruction, Play, Question, Statement, parse_play, run_p
 use anyhow::{Error, Result, anyhow, bail};
 use clap::Args;
 use std::ffi::OsStr;
+use std::path::Path;
 
 #[derive(Args, Debug)]
 pub struct LessonsArgs {
@@ -46,7 +47,11 @@ pub struct LessonsArgs {
 pub fn run(args: &LessonsArgs) -> Result<u8> {
     match (&args.guide, &args.hand_out) {
         (Some(name), _) => print_guide(&resolve(name)?),
-        (None, Some(name)) => print_worksheets(&resolve(name)?),
+        (None, Some(request)) => {
+            let name = resolve(request)?;
+            worksheet::mention_key(request, &name);
+            print_worksheets(&name)
+        }
         (None, None) => print_list(),
     }
 }
@@ -54,6 +59,11 @@ pub fn run(args: &LessonsArgs) -> Result<u8> {
 /// The usual name of the play that a request such as `8` means.
 pub fn resolve(request: &str) -> Result<String> {
     let name = sources::resolve(request.as_ref()).map_err(Error::msg)?;
+    let is_built_in = sources::is_built_in(&name) || select(request).is_ok();
+    let is_file = |path: &str| is_built_in && Path::new(path).is_file();
+    if let Some(notice) = lookup::hidden_file_notice(request, is_file) {
+        output::print_error(&format!("{}: warning: {notice}", visible(request)));
+    }
     Ok(name.to_string_lossy().into_owned())
 }
 

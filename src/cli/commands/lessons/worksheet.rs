@@ -5,12 +5,12 @@ use super::exam;
 use super::question::{print_blank, print_choices, print_question};
 use super::state_table::{self, entry_text};
 use crate::cli::exit::SUCCESS;
-use crate::cli::output::Output;
+use crate::cli::output::{self, Output};
 use crate::cli::wrap::{HELP_COLUMNS, padded, width_of};
 use crate::raft::ids::Index;
 use crate::session::OpenPlay;
 use crate::session::Simulation;
-use crate::session::course::practice;
+use crate::session::course::practice::{self, Problem};
 use crate::session::saved::saving::shell_word;
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::play::{Instruction, Play, Statement};
@@ -50,12 +50,22 @@ pub fn print(mut plays: Vec<(&str, Play)>) -> Result<u8> {
     Ok(SUCCESS)
 }
 
+/// If `request` has picked the problem `name` at random, tells the teacher how to get its key. The sheet does not.
+pub fn mention_key(request: &str, name: &str) {
+    if Problem::with_name(name).is_some() && Problem::with_name(request).is_none() {
+        output::print_error(&format!("`granary-tui {name} --guide` prints the key to this sheet"));
+    }
+}
+
 fn has_questions(play: &Play) -> bool {
     play.statements.iter().any(|statement| matches!(statement.what, Instruction::Ask(_)))
 }
 
 fn print_sheet(name: &str, play: Play, out: &mut Output) {
     let title = play.title.clone().unwrap_or_else(|| name.to_owned());
+    // With its number, anyone can print a problem's key.
+    let title =
+        if Problem::with_title(&title).is_some() { "Practice problem".to_owned() } else { title };
     let name_field = format!("Name: {}", "_".repeat(NAME_BLANK_COLUMNS));
     let used_columns = width_of(&title) + name_field.len();
     let gap = usize::from(HELP_COLUMNS).saturating_sub(used_columns).max(NAME_GAP_MIN);

@@ -162,6 +162,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
     named_play.play.setup.rules = args.rules.apply_to(named_play.play.setup.rules);
     print_play_warnings(&named_play.name, &named_play.play, named_play.textbook_warning);
     let mut report = Report::new(&named_play.name, named_play.play.expects(), args, out);
+    report.hidden_file_notice = named_play.hidden_file_notice;
     let (run, verdict) = run_play_quoting(&named_play.play, args.budget, &mut report);
     let passed = finish_report(&mut report, &run, verdict, None, args);
     if !passed && let Some(hint) = behaviour_hint(&named_play.play, args.budget) {

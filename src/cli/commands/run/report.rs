@@ -10,7 +10,7 @@ use super::records::{
 use super::requests;
 use crate::cli::commands::wal::describe::LogJson;
 use crate::cli::json::{Pairs, Record};
-use crate::cli::output::Output;
+use crate::cli::output::{self, Output};
 use crate::cli::sources::LoadError;
 use crate::judge::TraceWriter;
 use crate::raft::text::{for_json, hex};
@@ -37,6 +37,8 @@ pub type RecordsSummary<'a> = Option<&'a Result<String, String>>;
 /// The observer that prints one play's output.
 pub struct Report<'a> {
     name: &'a str,
+    /// Added to the verdict.
+    pub hidden_file_notice: Option<String>,
     /// Whether the play expects anything, so that it can fail.
     has_expectations: bool,
     args: &'a RunArgs,
@@ -61,6 +63,7 @@ impl<'a> Report<'a> {
     ) -> Self {
         Self {
             name,
+            hidden_file_notice: None,
             has_expectations,
             args,
             out,
@@ -103,11 +106,16 @@ impl<'a> Report<'a> {
     }
 
     pub fn print_verdict(&mut self, verdict: &Verdict, records_summary: RecordsSummary<'_>) {
+        let notice = self.hidden_file_notice.take();
         if self.args.json {
+            if let Some(notice) = notice {
+                output::print_error(&format!("{}: warning: {notice}", self.name));
+            }
             self.print_json(&self.verdict_object(verdict, records_summary));
         } else {
             self.print_likely_cause(verdict);
-            self.out.line(&self.verdict_text(verdict, records_summary));
+            let notice = notice.map(|notice| format!(" ({notice})")).unwrap_or_default();
+            self.out.line(&(self.verdict_text(verdict, records_summary) + &notice));
         }
         self.out.flush();
     }

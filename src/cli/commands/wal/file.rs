@@ -9,13 +9,17 @@ use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
 
 /// The size limit for a file: twice the largest log that a server writes with the default limit on its store.
 const FILE_BYTES_MAX: u64 = 8 << 30;
-/// The size limit for standard input, whose length is not known in advance.
+/// The size limit for standard input or a pipe, whose length is not known in advance.
 const STDIN_BYTES_MAX: u64 = 256 << 20;
 /// The number of bytes to read before checking the file's header.
 const FIRST_BYTES: u64 = 4096;
+const WRITER_WAIT: Duration = Duration::from_secs(2);
 
 pub struct WalFile {
     pub bytes: Vec<u8>,
@@ -39,10 +43,12 @@ pub fn is_in_server_folder(name: &OsStr) -> bool {
 /// Reads a whole regular file, or standard input. Stops early if a file does not begin with `header`.
 pub fn read(name: &OsStr, header: &[u8]) -> Result<WalFile> {
     if name == STDIN {
-        return Ok(WalFile { bytes: read_stdin()?, is_changing: false });
+        return Ok(WalFile { bytes: read_stream(io::stdin())?, is_changing: false });
     }
     let path = Path::new(name);
-    // Check the type first: opening a named pipe would block until it has a writer.
+    if os::is_pipe(path) {
+        return Ok(WalFile { bytes: read_stream(open_pipe(path)?)?, is_changing: false });
+    }
     let metadata = path.metadata().context("cannot be read")?;
     if metadata.is_dir() {
         bail!("this is a directory; name a file in it");
@@ -67,13 +73,22 @@ pub fn read(name: &OsStr, header: &[u8]) -> Result<WalFile> {
     Ok(WalFile { is_changing: length_after != bytes.len() as u64, bytes })
 }
 
-fn read_stdin() -> Result<Vec<u8>> {
+/// Opening a named pipe blocks until it has a writer, which one that a wildcard has matched may never get.
+fn open_pipe(path: &Path) -> Result<File> {
+    let (sender, receiver) = mpsc::channel();
+    let path = path.to_owned();
+    thread::spawn(move || sender.send(File::open(path)));
+    let opened = receiver.recv_timeout(WRITER_WAIT).ok();
+    opened
+        .context("this is not a regular file, and no program writes to it")?
+        .context("cannot be opened")
+}
+
+fn read_stream(stream: impl Read) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    io::stdin().take(STDIN_BYTES_MAX + 1).read_to_end(&mut bytes).context("cannot be read")?;
+    stream.take(STDIN_BYTES_MAX + 1).read_to_end(&mut bytes).context("cannot be read")?;
     if bytes.len() as u64 > STDIN_BYTES_MAX {
-        bail!(
-            "the input is too large: the limit for standard input is 256 MiB, so name a file instead"
-        );
+        bail!("the input is too large: the limit for a pipe is 256 MiB, so name a file instead");
     }
     Ok(bytes)
 }

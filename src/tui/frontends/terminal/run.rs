@@ -21,6 +21,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::io::{self, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
 use std::sync::Once;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -259,6 +260,10 @@ impl Device for Terminal<'_> {
 
     fn existing_file(&mut self, name: &str) -> Option<Vec<u8>> {
         crate::user_files::inspect(name.as_ref())
+    }
+
+    fn is_file(&self, path: &str) -> bool {
+        Path::new(path).is_file()
     }
 
     fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError> {
