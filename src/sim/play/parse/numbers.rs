@@ -35,9 +35,7 @@ pub(crate) fn number_mistake(statement: &str) -> Option<String> {
             .then(|| format!("write `{found}` with a decimal point: `{}`", found.replace(',', ".")))
     } else if is_split_by(",") || is_split_by(".") {
         let or_range = if takes_range { ", and `..` for a range" } else { "" };
-        Some(format!(
-            "`{name}` takes whole numbers without a comma or point{or_range}: found `{found}`"
-        ))
+        Some(format!("`{name}` takes whole numbers (digits only){or_range}, not `{found}`"))
     } else {
         None
     }

@@ -416,10 +416,10 @@ impl TraceWindow {
 
     /// The name of a line's file, without its folder.
     fn file_of(&self, line: TraceLine) -> &str {
-        self.files
-            .get(line.file as usize)
-            .and_then(|file| file.rsplit(std::path::is_separator).next())
-            .unwrap_or_default()
+        let path = self.files.get(line.file as usize).map_or("", String::as_str);
+        let name = path.rsplit(std::path::is_separator).next().unwrap_or_default();
+        // For the pipe `/dev/fd/63`, "Line 104 of 63" would read as a count.
+        if name.parse::<u64>().is_ok() { path } else { name }
     }
 
     /// `77`, or `n3.log:77` if there are several files.

@@ -88,8 +88,8 @@ fn assert_kill_ends_job(start: &str, stop: impl Fn(&mut Pty)) {
     for (name, code) in [("TERM", 143), ("HUP", 129), ("INT", 130)] {
         // An interactive shell sends the SIGCONT by itself, and restores the modes of a stopped job's terminal.
         let script = format!(
-            r#"set -m; modes=$(stty -g); {start}; stty $modes; echo stopped; read line; kill -{name} %1; kill -CONT %1
-            read line; wait %1; echo ended $?"#
+            r"set -m; modes=$(stty -g); {start}; stty $modes; echo stopped; read line; kill -{name} %1; kill -CONT %1
+            read line; wait %1; echo ended $?"
         );
         let mut pty = Pty::in_a_shell(&script, &[]);
         stop(&mut pty);
