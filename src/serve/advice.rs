@@ -1,9 +1,8 @@
 //! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
-use crate::serve::identity::Amnesia;
+use crate::serve::identity::{Amnesia, Difference};
 use crate::serve::sizes::size_text;
-use crate::serve::store_check::Difference;
 use crate::session::saved::saving::shell_word;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;

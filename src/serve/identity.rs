@@ -7,15 +7,29 @@
 //! that list its recent lives. Its peer checks that they include the life that it saw last, and that the server's term and
 //! log have not fallen below a [`Watermark`]. This module does no I/O.
 
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::{LogPosition, RaftLog};
 use crate::raft::node::RaftNode;
 use crate::raft::transport::{AppendEntriesReply, AppendOutcome, Envelope, Message};
 use serde::{Deserialize, Serialize};
+use std::fmt;
 use thiserror::Error;
 
 /// The most lives that [`Credentials::lineage`] lists.
 pub const LINEAGE_MAX: usize = 64;
+
+/// A peer whose store differed from this server's, after both had applied `index`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Difference {
+    pub peer: u64,
+    pub index: u64,
+}
+
+impl fmt::Display for Difference {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "a different store from {}'s at #{}", NodeId(self.peer), self.index)
+    }
+}
 
 /// The identity that a server sends in the handshake. It changes only when the server starts.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

@@ -76,7 +76,7 @@ use advice::{NEW_CLUSTER, removed_message, with_system_advice};
 use anyhow::{Result, anyhow, bail, ensure};
 use disk::cluster_file;
 use disk::folder::{self, Folder};
-use disk::inspection::Inspection;
+use disk::inspection::{Inspection, has_been_used};
 use disk::server_file::ServerFile;
 use disk::space::advice_if_log_fills_disk;
 use event_loop::{EventLoop, Mail};
@@ -211,7 +211,7 @@ impl ServerProcess {
             socket => socket?,
         };
 
-        // All checks have passed. This is the first write to the server's folder.
+        // All checks have passed. This is the first write to a folder that has been used.
         let (mut folder, files) = Folder::open(inspection, &cluster.setup, &notifier)?;
         if !is_founder {
             folder.set_address(&address);
@@ -291,7 +291,7 @@ fn open_cluster(data_dir: &Path, options: &Options, notifier: &Notifier) -> Resu
     const RESTORE_CLUSTER: &str = "Put the file back as it was, or copy it from another server. If no copy is left, \
         `granary-tui backup --from` recovers the store from the servers' folders";
     // The folders are checked before the file is read: another founder may be starting at this moment, and it writes
-    // the file before its folder.
+    // the file before it uses its folder.
     let is_in_use = folder::local_servers(data_dir).any(|id| has_run(data_dir, id));
     let existing = match cluster_file::read(data_dir) {
         Err(error) if is_in_use && !disk::files::is_forbidden(&error) => {
@@ -334,7 +334,9 @@ fn open_cluster(data_dir: &Path, options: &Options, notifier: &Notifier) -> Resu
 fn has_run(data_dir: &Path, id: NodeId) -> bool {
     let folder = data_dir.join(id.to_string());
     let is_unused = ServerFile::peek(&folder).is_some_and(|server| server.is_unused());
-    (folder.join("server").exists() && !is_unused) || folder.join("log").exists()
+    (folder.join("server").exists() && !is_unused)
+        || folder.join("log").exists()
+        || has_been_used(&folder).is_ok_and(|is_used| is_used)
 }
 
 /// Returns this server's address. A founder's is in the file `cluster`; an added server asks the cluster at its first

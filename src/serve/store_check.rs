@@ -9,9 +9,11 @@
 //! 2. It waits until it has applied as many entries as those voters had.
 //! 3. It applies these entries to the copy, and compares the hashes at each voter's index.
 //!
-//! Once it has seen a difference, the server is in doubt until a majority shares its hash. If none can, it exits.
+//! Once it has seen a difference, the server is in doubt until a majority shares its hash. It exits if too few
+//! reachable voters are left to form that majority.
 
 use super::Notifier;
+use super::identity::Difference;
 use super::mailbox::{Mailbox, in_background};
 use super::peers::admin_call::{AdminRequest, StoreHash};
 use super::peers::dialer::Dialer;
@@ -24,8 +26,6 @@ use crate::raft::node::{RaftNode, Rules};
 use crate::raft::server::server::replay;
 use crate::raft::state::Store;
 use anyhow::Result;
-use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::net::TcpStream;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -34,7 +34,7 @@ const PERIOD: Duration = Duration::from_secs(30);
 /// The period after a round that could not compare with every voter.
 const RETRY_PERIOD: Duration = Duration::from_secs(5);
 /// The period while there is a difference.
-const ALARM_PERIOD: Duration = Duration::from_millis(250);
+const DIFFERENCE_PERIOD: Duration = Duration::from_millis(250);
 /// How long a voter may take to answer. Its first hash reads its whole store.
 const HASH_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often a voter that is behind is asked in one round. A follower learns the commit index with the next heartbeat.
@@ -46,19 +46,29 @@ pub struct StoreCheck {
     next_round_at: Instant,
     /// The peers that could be asked when the last round began.
     known_peers: NodeSet,
-    doubt: Option<(Difference, Instant)>,
+    doubt: Option<Doubt>,
     /// The voters whose stores differed in the last round.
     differing: NodeSet,
     mailbox: Mailbox<Result<Step>>,
     notifier: Notifier,
 }
 
+/// A difference that no majority has settled in this server's favour.
+#[derive(Clone, Copy, Debug)]
+struct Doubt {
+    difference: Difference,
+    since: Instant,
+}
+
 #[derive(Debug)]
 enum Stage {
     Idle,
     InThread,
-    /// Step 2, with its deadline.
-    Applying(Box<Round>, Instant),
+    /// Step 2.
+    Applying {
+        round: Box<Round>,
+        deadline: Instant,
+    },
 }
 
 /// The result of a thread.
@@ -83,19 +93,6 @@ pub struct Comparison {
     asked: NodeSet,
     agreeing: NodeSet,
     differences: Vec<Difference>,
-}
-
-/// A peer whose store differed from this server's, after both had applied `index`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Difference {
-    peer: u64,
-    index: u64,
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "a different store from {} at #{}", NodeId(self.peer), self.index)
-    }
 }
 
 impl StoreCheck {
@@ -142,7 +139,7 @@ impl StoreCheck {
                 self.begin_round(replica, links, peers);
                 Stage::InThread
             }
-            Stage::Applying(round, deadline) if round.is_applied_by(node) || now >= deadline => {
+            Stage::Applying { round, deadline } if round.is_applied_by(node) || now >= deadline => {
                 let (log, applied, rules) =
                     (node.log().clone(), node.applied_index(), node.rules());
                 let compare = move || Ok(Step::Compared(round.compare(&log, applied, rules)));
@@ -189,7 +186,7 @@ impl StoreCheck {
         self.stage = Stage::Idle;
         match step {
             Ok(Step::Asked(round)) => {
-                self.stage = Stage::Applying(round, Instant::now() + links.timeout());
+                self.stage = Stage::Applying { round, deadline: Instant::now() + links.timeout() };
             }
             Ok(Step::Compared(comparison)) => return self.judge(&comparison, node, links),
             // No thread could be started, so the next round tries again.
@@ -209,7 +206,7 @@ impl StoreCheck {
         for difference in &comparison.differences {
             let peer = NodeId(difference.peer);
             differing.insert(peer);
-            self.doubt.get_or_insert((*difference, now));
+            self.doubt.get_or_insert(Doubt { difference: *difference, since: now });
             if !self.differing.contains(peer) {
                 self.notifier
                     .warn(format!("{} has {difference}, and asks the other voters", node.id()));
@@ -226,15 +223,15 @@ impl StoreCheck {
             self.doubt = None;
         }
         if self.doubt.is_some() || !differing.is_empty() {
-            self.next_round_at = now + ALARM_PERIOD;
+            self.next_round_at = now + DIFFERENCE_PERIOD;
         } else if comparison.agreeing != comparison.asked {
             self.next_round_at = self.next_round_at.min(now + RETRY_PERIOD);
         }
         // The delay lets voters connect that are just starting, and lets the other side see the difference too.
-        let (difference, _) =
-            self.doubt.filter(|(_, since)| now - *since >= 2 * links.timeout())?;
-        let may_agree = links.comparable().union(comparison.asked).difference(differing);
-        if is_majority_with_self(may_agree) { None } else { Some(difference) }
+        let doubt = self.doubt.filter(|doubt| now - doubt.since >= 2 * links.timeout())?;
+        // A voter of an earlier release gives no hash, but decides the matter once it is upgraded.
+        let may_agree = links.reachable().union(comparison.asked).difference(differing);
+        if is_majority_with_self(may_agree) { None } else { Some(doubt.difference) }
     }
 }
 

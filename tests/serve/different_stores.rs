@@ -11,7 +11,9 @@ use granary::state::Store;
 
 /// Starts two servers, sets a key, and stops them. Returns the term and the index of the write.
 fn write_with(cluster: &mut Cluster, servers: [usize; 2], key: &str, value: &str) -> [u64; 2] {
-    servers.into_iter().for_each(|server| cluster.start_server(server));
+    for server in servers {
+        cluster.start_server(server);
+    }
     cluster.set(key, value);
     cluster.wait_until_all_agree();
     let position = ["term", "last_index"].map(|field| cluster.info_number(servers[0], field));
@@ -51,6 +53,8 @@ fn assert_exits_for_its_store(cluster: &mut Cluster, server: usize) {
     assert!(said.contains("different store") && said.contains("one backup per folder"), "{said}");
     cluster.assert_refused(server, "different store");
     let (code, said) = cluster.run_in_parent_dir(&format!("serve {server} --moved"));
+    assert!(code == 2 && said.contains("different store"), "{said}");
+    let (code, said) = cluster.admin("new-run");
     assert!(code == 2 && said.contains("different store"), "{said}");
     before.assert_unchanged(&cluster.folder(server));
 }

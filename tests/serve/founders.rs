@@ -155,6 +155,20 @@ fn the_only_founder_does_not_start_without_its_folder() {
 }
 
 #[test]
+fn no_cluster_is_created_around_a_folder_that_has_only_its_record_left() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("colour", "blue");
+    cluster.stop();
+    fs::remove_file(cluster.data_dir().join("cluster")).expect("it exists");
+    for name in ["server", "log"] {
+        fs::remove_file(cluster.folder(1).join(name)).expect("it exists");
+    }
+    let before = FolderCopy::of(&cluster.data_dir());
+    cluster.assert_refused(1, "cluster is gone");
+    before.assert_unchanged(&cluster.data_dir());
+}
+
+#[test]
 fn the_only_founders_first_start_may_be_killed_at_any_sync() {
     if clean_command("strace").arg("-V").output_or_timeout().is_err() {
         return left_out("strace");

@@ -104,10 +104,9 @@ fn open_all(paths: &[PathBuf]) -> Result<Vec<StoppedFolder>> {
             other.path.display()
         );
     }
-    for folder in folders.iter().filter(|_| !others.is_empty()) {
-        if let Some(difference) = folder.difference() {
-            bail!("{} has {difference}. {BACK_UP_EACH}", folder.path.display());
-        }
+    let marked = folders.iter().find_map(|folder| Some((folder, folder.difference()?)));
+    if let Some((folder, difference)) = marked {
+        ensure!(others.is_empty(), "{} has {difference}. {BACK_UP_EACH}", folder.path.display());
     }
     Ok(folders)
 }
@@ -184,7 +183,7 @@ fn salvage<'a>(
 }
 
 /// Loads the winner's store. Fails if an undamaged folder had a different store at an entry that it shares with the winner,
-/// or knows to be committed.
+/// or knows to be committed. Stores cannot be compared at an entry that a snapshot has replaced.
 fn load_if_others_agree(
     winner: &Candidate<'_>,
     source: Source,
@@ -370,7 +369,8 @@ fn majority_notice(intact_voters: NodeSet, voters: NodeSet, has_majority: bool) 
     let share = format!("{} of {voter_count} ({})", intact_voters.len(), intact_voters.listed());
     if has_majority {
         Notice::Info(format!(
-            "The folders of {share} are intact, which is a majority. Unless one is an old copy, no acknowledged write is missing."
+            "The folders of {share} are intact, which is a majority. Unless one is an old copy, or a server has ever run from \
+             one, no acknowledged write is missing."
         ))
     } else if voters.is_empty() {
         Notice::Warning(

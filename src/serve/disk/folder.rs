@@ -20,9 +20,9 @@ use crate::raft::transport::Envelope;
 use crate::serve::Notifier;
 use crate::serve::advice::{KEEP_THE_LOG, SEE_BACKUP};
 use crate::serve::identity::{
-    Amnesia, Credentials, LINEAGE_MAX, UnheardLives, Watermark, find_contradiction, is_promise,
+    Amnesia, Credentials, Difference, LINEAGE_MAX, UnheardLives, Watermark, find_contradiction,
+    is_promise,
 };
-use crate::serve::store_check::Difference;
 use crate::sim::cluster::Setup;
 use anyhow::{Context, Result, bail};
 use std::fs::{self, File};

@@ -239,7 +239,7 @@ fn read_server_file(folder: &Path, id: NodeId, moved: bool) -> Result<ServerFile
 
 /// Whether a server has run from this folder. An empty log does not count: a first start may have ended before it
 /// wrote `server`.
-fn has_been_used(folder: &Path) -> Result<bool> {
+pub fn has_been_used(folder: &Path) -> Result<bool> {
     if !folder.exists() {
         return Ok(false);
     }

@@ -4,9 +4,10 @@
 use super::files::{self, Lock, cannot};
 use super::folder::{Folder, local_servers};
 use super::inspection::find_data_damage;
+use super::server_file::ServerFile;
 use super::space;
 use crate::raft::ids::NodeId;
-use crate::serve::advice::{REPLACE_SERVER, SEE_BACKUP};
+use crate::serve::advice::{BACK_UP_EACH, REPLACE_SERVER, SEE_BACKUP};
 use crate::session::saved::saving::shell_word;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Context, Result, bail};
@@ -25,7 +26,7 @@ pub struct StoppedServers {
 }
 
 impl StoppedServers {
-    /// Fails if a start would reject the log or the snapshot in one of the folders.
+    /// Fails if a start would reject the log, the snapshot or the store in one of the folders.
     pub fn lock(data_dir: &Path, cluster: &ClusterSpec) -> Result<Self> {
         let mut folders = Vec::new();
         let mut is_any_running = false;
@@ -42,6 +43,13 @@ impl StoppedServers {
                      of {}, and try again. To recover the writes, stop all servers, and run `{}`: {SEE_BACKUP}",
                     data_dir.display(),
                     backup_command(data_dir)
+                );
+            }
+            if let Some(difference) = ServerFile::peek(&folder).and_then(|file| file.difference) {
+                bail!(
+                    "{id} has {difference}, so nothing was deleted. {BACK_UP_EACH}. Then move {id}'s folder out of {}, and \
+                     try again",
+                    data_dir.display()
                 );
             }
             folders.push((folder, lock));
@@ -64,7 +72,7 @@ pub fn find_running_damage(folder: &Folder, cluster: &ClusterSpec) -> Option<Str
 /// The reason why a running server with this damage refuses `new-run`.
 pub fn new_run_refusal(damage: &str, id: NodeId) -> String {
     format!(
-        "{damage}. {KEPT_RECORDS}. {id} could not restart, so run `granary-tui backup` now: {SEE_BACKUP}"
+        "{damage}. {KEPT_RECORDS}. {id} would not be able to restart, so run `granary-tui backup` now: {SEE_BACKUP}"
     )
 }
 

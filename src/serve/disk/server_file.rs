@@ -7,8 +7,9 @@
 use super::files::{self, cannot};
 use super::log_reader::LogEnd;
 use crate::raft::ids::NodeId;
-use crate::serve::identity::{Amnesia, Credentials, KnownLife, UnheardLives, Watermark};
-use crate::serve::store_check::Difference;
+use crate::serve::identity::{
+    Amnesia, Credentials, Difference, KnownLife, UnheardLives, Watermark,
+};
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Context, Result};
 use serde::{Deserialize, Serialize};

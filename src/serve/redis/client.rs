@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 const INPUT_BYTES: usize = 16 << 10;
 /// With this much unread output, a client's further requests wait.
 const OUTPUT_BYTES_MAX: usize = 256 << 10;
-/// The same before the password, so that a stranger cannot use up the shared memory.
+/// The output limit for a client that has not sent the password, so that it cannot use up the shared memory.
 const UNAUTHENTICATED_OUTPUT_BYTES_MAX: usize = 1 << 10;
 /// At most this much of a client's output counts against the shared memory limit. A longer reply mostly shares its
 /// values with the store, and must not block other clients while it is sent.

@@ -9,7 +9,7 @@ pub const ARGS_MAX: usize = 1 << 16;
 /// Redis' own bounds, beyond which a request is a protocol error.
 const BULK_BYTES_MAX: i64 = 512 << 20;
 const COUNT_MAX: i64 = i32::MAX as i64;
-/// The limits on a request before the password. They are Redis' too, which applies the first to each argument.
+/// The limits on a request before the password. Redis has the same, but counts the bytes of each argument.
 const UNAUTHENTICATED_BYTES_MAX: usize = 16 << 10;
 const UNAUTHENTICATED_ARGS_MAX: usize = 10;
 const LINE_BYTES_MAX: usize = 4096;

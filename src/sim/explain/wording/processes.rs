@@ -59,7 +59,7 @@ pub fn because(event: &ClusterEvent) -> Option<&'static str> {
         Fact::Paused => "it records nothing, so its process is paused or not running",
         Fact::Resumed => "it records its inputs",
         Fact::Asked { ref what, .. } if what.reads_whole_store() => {
-            "it got DBSIZE, KEYS, SCAN or a request for a backup, or must tell its followers what is committed"
+            "it got a read with no key to show, such as DBSIZE or a backup, or must tell its followers what is committed"
         }
         Fact::Answered { outcome: Outcome::Unknown(UnknownReason::Crashed), .. } => {
             "its process ended before it knew the outcome"
