@@ -10,7 +10,7 @@ use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::Path;
 
 pub struct Pipe {
-    /// More than a play can have, unless it is everything.
+    /// The whole input, or its first `TEXT_BYTES_MAX + 1` bytes.
     start: Vec<u8>,
     rest: Box<dyn Read>,
 }

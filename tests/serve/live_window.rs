@@ -142,3 +142,24 @@ fn a_member_that_has_not_started_or_was_removed_is_no_fault_of_the_network() {
         );
     }
 }
+
+#[test]
+fn an_experiment_that_cannot_be_kept_is_not_promised_to_return() {
+    let mut cluster = Cluster::start(1);
+    let added = cluster.add();
+    cluster.stop();
+    assert_eq!(cluster.admin("new-run").0, 0);
+    cluster.start_server(1);
+    cluster.start_server(added);
+    cluster.set("y", "6");
+    let folder = cluster.data_dir();
+    let mut window = Pty::open_with(120, 40, &[PROGRAM, folder.to_str().expect("it is text")], &[]);
+    window.wait_for("y=6");
+    window.press("x");
+    window.wait_for("SIMULATED");
+    window.press("y");
+    window.wait_for("this cannot be saved");
+    window.press("q");
+    let written = String::from_utf8_lossy(&window.end().written).into_owned();
+    assert!(written.contains("To open the servers' run again:"), "{written}");
+}

@@ -156,12 +156,12 @@ pub enum SaveError {
         "the run takes {0} bytes, but a play can have at most {TEXT_BYTES_MAX}: {TOO_LONG_ADVICE}"
     )]
     TooLong(usize),
-    #[error(
-        "the window has not loaded the start of this run, which is only in the servers' records"
-    )]
+    #[error("this cannot be saved: the window's run begins in a state that no play can describe")]
     WithoutStart,
     /// No play can say what was done, as when a statement names a server that only another branch has started.
-    #[error("the file would not open again, so it was not written")]
+    #[error(
+        "the file would not open again, so it was not written; undo a few steps, and save again"
+    )]
     Unreadable,
 }
 

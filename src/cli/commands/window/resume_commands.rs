@@ -50,6 +50,9 @@ pub fn print(app: App, run_files: &mut RunFiles) {
         if is_terminal {
             let tick = simulation.view().now();
             out.line(&match (is_current, was_reset) {
+                _ if simulation.servers().folder().is_some() => {
+                    "To open the servers' run again:".to_owned()
+                }
                 (true, false) => "To return to this moment:".to_owned(),
                 (true, true) => "To return to the moment before the reset:".to_owned(),
                 (false, _) => format!("To return to the earlier run that you left at tick {tick}:"),

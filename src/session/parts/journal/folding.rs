@@ -36,7 +36,7 @@ pub fn folded(mut from: Tick, path: Vec<PathInstruction>, keep_last: bool) -> Ve
     let mut names = NamesInUse::default();
     for (index, PathInstruction { instruction, tick }) in path.into_iter().enumerate() {
         let timed = TimedInstruction {
-            // The rest of a tick in progress counts as a quiet one, but does not move the clock.
+            // Finishing the current tick counts as one quiet tick, but does not advance the clock.
             may_have_timed_out: tick.0 - from.0 + 1 >= QUIET_TICKS_MAX,
             instruction: without_duplicate_name(instruction, &mut names),
             from,

@@ -2,7 +2,7 @@
 
 use crate::session::Page;
 use crate::session::saved::page_link;
-use crate::session::saved::saving::{replay_line, replay_statements};
+use crate::session::saved::saving::{SaveError, replay_line, replay_statements};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::view_model::KeyResult;
 
@@ -11,6 +11,9 @@ pub(crate) fn copy_replay_command(app: &mut App) -> KeyResult {
     let replay_text = if app.preferences.in_browser { replay_statements } else { replay_line };
     match link_to_page(app).or_else(|| replay_text(&app.simulation)) {
         Some(text) => app.outbox.send(LoopRequest::Copy(text)),
+        None if app.simulation.history().begins_late() => {
+            return Err(SaveError::WithoutStart.to_string().into());
+        }
         None => return Err("this run is too long for one line: W saves it as a play".into()),
     }
     Ok(())
