@@ -607,6 +607,12 @@ fn an_answer_after_a_link_is_kept_although_the_pages_before_it_are_unread() {
 }
 
 #[test]
+fn a_teachers_note_that_mentions_an_option_is_shown_whole() {
+    let play = "cluster 3; note \"Export it, with --slides, before class.\"; tick";
+    Tab::open(&format!("play={play}")).press(&["n"]).sees("before class.");
+}
+
+#[test]
 fn a_message_names_the_way_of_the_page_instead_of_a_command_line() {
     let mut messages = Vec::new();
     let hand_in = include_str!("../cli/hand-ins/first-election.play");

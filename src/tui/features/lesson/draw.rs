@@ -307,7 +307,7 @@ fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
     let lines: Vec<_> = text.lines().map(words::escaped).collect();
     let mut text = lines.join("\n");
     if view.preferences.in_browser {
-        web_page::reword(&mut text);
+        text = web_page::reword_page(&text);
     }
     let mut text = PointingText::read(&text, view.cluster.node_count() as u64);
     text.pointers
