@@ -4,6 +4,7 @@
 //! read in `features/prompt/verbs.rs`, and run in `app/commands.rs`.
 
 use super::play_titles;
+use super::words::escaped;
 use crate::raft::ids::NODES_MAX;
 use crate::session::all_shipped;
 use crate::sim::cluster::event::EVENTS;
@@ -95,7 +96,8 @@ pub(crate) fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
             String::new()
         };
         return Some(format!(
-            "this cluster has begun: {add_hint}`new cluster 7` starts one with seven servers"
+            "this cluster has begun: {add_hint}`new {}` starts another",
+            escaped(line.trim())
         ));
     }
     if word.is_empty() || verb_named(word).is_some() {

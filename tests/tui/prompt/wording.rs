@@ -38,7 +38,9 @@ fn a_write_without_a_leader_says_how_to_get_one() {
 #[test]
 fn typing_a_header_setting_explains_how_to_apply_it() {
     let mut window = TestWindow::of(3);
-    window.line("set batch 1").sees("`new set batch 1`").keys("Esc");
+    window.line("set batch 1").sees("`new cluster 3; set batch 1`").keys("Esc");
+    TestWindow::of(5).line("set batch 1").sees("`new set batch 1`");
+    window.line("cluster 4").sees("`new cluster 4` starts").keys("Esc");
     window.line("new cluster 12").sees("at most 9 servers").keys("Esc");
     window.line("new crash s1").sees("takes only settings").keys("Esc");
     assert_eq!(window.line("new cluster 7").view().node_count(), 7);

@@ -102,12 +102,12 @@ pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseErro
     };
     if matches!(verb.word, "title" | "about") {
         return format!(
-            "`{}` belongs in the header of a play: type `save NAME`, and edit that file. Its title is NAME",
+            "`{}` belongs in the header of a play: type `save NAME` to write one with the title NAME",
             verb.word
         );
     }
     if !verb.is_statement() && read_new_cluster(app, text).is_ok() {
-        return advise_new_cluster(text);
+        return advise_new_cluster(app, text);
     }
     if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
         && app.simulation.parse(&format!("{} all", verb.word)).is_ok()
@@ -195,7 +195,7 @@ fn without_filler_word(app: &App, text: &str) -> Option<String> {
     if words.len() > WORDS_MAX || app.simulation.parse_typed(text).is_ok() {
         return None;
     }
-    // A line that ends in a number needs it.
+    // A final number is an argument, never a filler.
     let has_count = words.last()?.contains(char::is_numeric);
     let indexes = 0..words.len() - usize::from(has_count);
     let mut fillers = indexes.filter(|&index| typed_server::parse(words[index]).is_none());

@@ -79,8 +79,11 @@ pub(super) fn read_textbook_command(
 }
 
 /// The error for a setting that can only be chosen when a cluster is created.
-pub(super) fn advise_new_cluster(header: &str) -> String {
-    format!("this setting needs a new cluster: type `new {header}`")
+pub(super) fn advise_new_cluster(app: &App, header: &str) -> String {
+    let nodes = app.simulation.setup().nodes;
+    let keeps_size = nodes == Setup::paper().nodes || header.contains("cluster");
+    let size = if keeps_size { String::new() } else { format!("cluster {nodes}; ") };
+    format!("this setting needs a new cluster: type `new {size}{header}`")
 }
 
 fn defaults(is_textbook_mode: bool) -> Setup {

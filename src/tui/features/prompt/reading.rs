@@ -126,7 +126,7 @@ pub(super) fn read_setting(app: &App, name: &str, value: &str) -> Result<Command
         }
         "nodes" => return read_new_cluster(app, &format!("cluster {value}")),
         "seed" => {
-            return Err(advise_new_cluster(&format!("seed {value}")));
+            return Err(advise_new_cluster(app, &format!("seed {value}")));
         }
         _ => {}
     }
@@ -134,7 +134,9 @@ pub(super) fn read_setting(app: &App, name: &str, value: &str) -> Result<Command
     if let Ok(statements) = app.simulation.parse(&statement) {
         return Ok(Command::Statements(statements));
     }
-    let Err(error) = parse_play(&statement) else { return Err(advise_new_cluster(&statement)) };
+    let Err(error) = parse_play(&statement) else {
+        return Err(advise_new_cluster(app, &statement));
+    };
     let row = SETTINGS.iter().find(|row| row.word == name).expect("the other settings have rows");
     let prefix = if row.is_action() { "" } else { "new " };
     let examples =
