@@ -130,7 +130,7 @@ fn one_slow_follower_brings_no_warning_and_the_cluster_comes_to_rest() {
     for ticks in [3, 6] {
         let mut window = after(5, &format!("elect s1; settle; latency s5 {ticks}; tick 20"));
         assert!(!now(&mut window).contains("timeout"), "{}", window.shown());
-        window.keys("n").sees("Nothing more happens by itself");
+        window.keys("n").sees("Nothing more happens in the next");
     }
     assert_now(5, "latency s5 30", "There is no leader to send heartbeats");
 }

@@ -10,7 +10,6 @@ use super::look_ahead::{LookAhead, StepAhead};
 use super::term_rise::{TermChanges, TermRise};
 use crate::raft::ids::Tick;
 use crate::session::parts::chaos::Chaos;
-use crate::session::parts::facts::facts_of;
 use crate::session::parts::feed::Feed;
 use crate::session::parts::feed::branches::Branches;
 use crate::session::parts::feed::key_events::rounds::{FinishedStep, Round};
@@ -20,6 +19,8 @@ use crate::session::parts::story::auto_narration::NarratedPage;
 use crate::sim::cluster::action::{Action, NodeAction};
 use crate::sim::cluster::event::Cause;
 use crate::sim::explain::facts::conclusions::Rest;
+use crate::sim::explain::facts::reads::LeaseEnd;
+use crate::sim::explain::why::quiet::is_significant;
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::Run;
 use std::collections::BTreeMap;
@@ -54,8 +55,8 @@ impl<'a> Milestone<'a> {
 /// Why the run did not go to another milestone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub(crate) enum NoMilestone {
-    #[error("Nothing more happens by itself.")]
-    AtRest,
+    #[error("Nothing more happens in the next {0} ticks.")]
+    AtRest(u64),
     #[error("There is no milestone in the next {0} ticks.")]
     NoneWithin(u64),
     #[error("There is no milestone in the next {0} ticks, but {1} without a winner.")]
@@ -212,7 +213,8 @@ impl<'a> Milestones<'a> {
         for key_event in recent.into_iter().rev() {
             key_events.push(moment.branch, key_event.clone());
         }
-        let is_at_rest = chaos.is_none() && Rest::is_lasting(&facts_of(&copy));
+        let mut is_at_rest = Rest::is_complete(copy.view());
+        let ended_leases = LeaseEnd::leaders(copy.view());
         let mut terms = TermChanges::default();
         let mut ahead = LookAhead::new(copy, chaos, steps_max);
         let mut found: Option<(Round, u64)> = None;
@@ -222,6 +224,9 @@ impl<'a> Milestones<'a> {
             }
             moment.steps += 1;
             terms.observe(ahead.events());
+            is_at_rest = is_at_rest
+                && !ahead.events().iter().any(is_significant)
+                && LeaseEnd::leaders(ahead.run.view()) == ended_leases;
             FinishedStep { history: self.history, moment, run: &ahead.run, events: ahead.events() }
                 .record(&mut key_events);
             if let Some(newest) =
@@ -237,11 +242,10 @@ impl<'a> Milestones<'a> {
             }
         }
         let ticks = ahead.ticks_covered();
-        let covers_latency = ticks >= ahead.run.view().network().round_trip_latency_max();
         match (found, terms.rise(self.history.view(), ticks)) {
             (Some((_, count)), _) => Ok(count),
             (None, Some(rise)) => Err(NoMilestone::OnlyTermsRise(ticks, rise)),
-            (None, None) if is_at_rest && covers_latency => Err(NoMilestone::AtRest),
+            (None, None) if is_at_rest => Err(NoMilestone::AtRest(ticks)),
             (None, None) => Err(NoMilestone::NoneWithin(ticks)),
         }
     }

@@ -223,7 +223,8 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
     } else if reach.of(facts.servers_where(NodeView::is_up)).is_enough() {
         Some(Remedy::Resume)
     } else {
-        view.nodes().any(|node| !node.is_up() && node.damage().is_none()).then_some(Remedy::Restart)
+        let mut down = view.nodes().filter(|node| !node.is_up());
+        down.any(|node| facts.remedy_for(node).is_some()).then_some(Remedy::Restart)
     };
     let text = if let Some(leader) = facts.leader {
         let term = leader.hard_state().term;

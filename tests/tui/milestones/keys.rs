@@ -14,7 +14,7 @@ fn the_first_screen_the_bottom_line_and_the_help_offer_the_key() {
 #[test]
 fn no_time_passes_if_nothing_will_happen() {
     let mut window = after(3, "elect s2; tick 9");
-    window.keys("n").sees("Nothing more happens by itself");
+    window.keys("n").sees("Nothing more happens in the next 500 ticks");
     assert_eq!(window.view().now().0, 9);
     window.keys("N n").sees("no later milestone");
     assert_eq!(window.view().now().0, 5);

@@ -12,7 +12,7 @@ use granary::session::Simulation;
 use granary::transport::MessageKind;
 use std::collections::BTreeMap;
 
-const NOTHING_MORE: &str = "othing more happens by itself";
+const NOTHING_MORE: &str = "othing more happens in the next";
 /// Longer than several election timeouts.
 const RUN_ON_TICKS: u64 = 150;
 
@@ -205,13 +205,17 @@ fn an_action_that_leaves_the_cluster_at_rest_does_not_announce_it_again() {
 }
 
 #[test]
-fn n_promises_nothing_if_something_may_still_happen() {
-    for line in
-        ["load 3", "set loss 1", "isolate s3", "hold s1->s3", "heartbeat s1; delay s1->s2 900"]
-    {
+fn n_promises_rest_only_for_the_ticks_that_it_has_tried() {
+    for (line, report) in [
+        ("load 3", "no milestone"),
+        ("isolate s3", "no milestone"),
+        ("hold s1->s3", "no milestone"),
+        ("set loss 1", NOTHING_MORE),
+        ("heartbeat s1; delay s1->s2 900", NOTHING_MORE),
+    ] {
         let mut window = after(3, &format!("elect s1; tick 9; {line}"));
         assert!(go_all_the_way(&mut window), "{line}");
-        window.sees("500 ticks").sees("c writes").misses(NOTHING_MORE);
+        window.sees(report).sees("in the next 500 ticks").sees("c writes");
     }
     after(3, "elect s1; tick 9").keys("n").sees(NOTHING_MORE).sees("c writes, x crashes a server");
 }

@@ -2,7 +2,6 @@
 //! a conflict is about to be repaired, a split vote is complete, a follower confirms a leader for a read, or a lease is over.
 //! [`crate::sim::explain::wording::conclusions`] puts them into words.
 
-use super::Facts;
 use super::conflict::first_conflict_between;
 use super::election::{grants_vote, is_about_to_ask, voters_to_ask_again};
 use super::links::LinkFault;
@@ -15,6 +14,7 @@ use crate::raft::transport::{Envelope, InFlight, MessageKind, MessageNumber};
 use crate::sim::cluster::action::{MessageAction, MessageChoice, Pick};
 use crate::sim::cluster::event::{ClusterEvent, Fact, MessageSummary};
 use crate::sim::cluster::{Action, ClusterView, EventBuffer, NodeView};
+use crate::sim::explain::why::ahead::wait_for;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::explain::wording::{Circumstances, OnCopy};
 
@@ -70,7 +70,7 @@ impl Conclusion {
 /// What the user does next does not depend on a message that is about to arrive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Rest {
-    pub(in crate::sim::explain) leader: NodeId,
+    pub(crate) leader: NodeId,
     pub(in crate::sim::explain) term: Term,
     /// The leader, and the running servers that get its appends and can reply.
     pub(in crate::sim::explain) servers: NodeSet,
@@ -137,21 +137,18 @@ impl Rest {
         })
     }
 
-    /// Whether the cluster is at rest, and stays so until someone acts. A new latency leaves one gap between the
-    /// heartbeats, so the caller must also look ahead for a round trip.
-    pub(crate) fn is_lasting(facts: &Facts<'_>) -> bool {
-        let view = facts.view;
-        let is_on_time = |flight: &InFlight| {
-            let latency = view.network().latency(flight.envelope.from, flight.envelope.to);
-            flight.due <= view.now().plus(view.network().delay_max()).plus(latency)
-        };
-        let has_all_running =
-            |rest: Self| view.nodes().all(|it| !it.is_up() || rest.servers.contains(it.id()));
-        Self::of(view).is_some_and(has_all_running)
-            && view.load().is_none()
-            && view.rules().all_hold()
-            && facts.disturbance().is_none()
-            && view.messages_in_flight().all(is_on_time)
+    /// Whether the cluster is at rest, and no server that is up is left out of that.
+    pub(crate) fn is_complete(view: ClusterView<'_>) -> bool {
+        Self::of(view).is_some_and(|rest| {
+            view.nodes().all(|it| !it.is_up() || rest.servers.contains(it.id()))
+        })
+    }
+
+    /// Whether the cluster is at rest under this leader, or soon will be if only time passes.
+    pub(crate) fn is_coming(view: ClusterView<'_>, leader: NodeId) -> bool {
+        let is_at_rest =
+            |view: ClusterView<'_>| Self::of(view).is_some_and(|it| it.leader == leader);
+        is_at_rest(view) || wait_for(view, |_, copy| is_at_rest(copy)).is_ok()
     }
 }
 

@@ -5,6 +5,7 @@ use super::Facts;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
+use std::cmp::Reverse;
 use std::fmt;
 
 /// A fault of a server, of the network or of the timing.
@@ -44,17 +45,22 @@ impl SlowRoundTrip {
         2 * (self.delay_max + self.sync_ticks) + self.latency.unwrap_or(0)
     }
 
-    /// Returns two play statements that fix the problem: one shortens the round trip, the other lengthens the election
-    /// timeout.
+    /// Returns two lines that fix the problem: one shortens the round trip, the other lengthens the election timeout.
     pub(crate) fn remedies(self) -> [String; 2] {
-        let faster = if self.latency.unwrap_or(0) > 2 * self.delay_max.max(self.sync_ticks) {
-            "latency off"
-        } else if self.delay_max > self.sync_ticks {
-            "set delay 1"
-        } else {
-            "set sync 0"
-        };
-        [faster.to_owned(), format!("set election {}..{}", 2 * self.ticks(), 4 * self.ticks())]
+        let mut savings = [
+            (self.latency.unwrap_or(0), "latency off"),
+            (2 * self.delay_max.saturating_sub(1), "set delay 1"),
+            (2 * self.sync_ticks, "set sync 0"),
+        ];
+        savings.sort_by_key(|(ticks, _)| Reverse(*ticks));
+        let (mut ticks, mut faster) = (self.ticks(), Vec::new());
+        for (saving, statement) in savings {
+            if ticks > self.timeouts.0 {
+                ticks -= saving;
+                faster.push(statement);
+            }
+        }
+        [faster.join("; "), format!("set election {}..{}", 2 * self.ticks(), 4 * self.ticks())]
     }
 }
 

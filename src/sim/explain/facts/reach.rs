@@ -29,6 +29,8 @@ pub struct Reach {
     is_replay: bool,
     /// The latest configuration.
     members: Members,
+    /// The running nodes that count by the voters of the latest configuration.
+    with_latest_members: NodeSet,
     /// An empty tally over the voters of the *authority*, which is the server with the latest configuration.
     authority: Tally,
     /// An empty tally for each node in node order; the authority's if the node is down or has no configuration.
@@ -176,6 +178,9 @@ impl Reach {
             _ => authority,
         });
         let running = || view.nodes().filter(|node| node.is_running());
+        let has_latest_members = |node: &NodeView<'_>| {
+            (node.members().voters, node.members().joint) == (members.voters, members.joint)
+        };
         let mut reach = Self {
             delivers_to,
             uncut_to,
@@ -183,6 +188,7 @@ impl Reach {
             running: running().map(NodeView::id).collect(),
             is_replay: view.is_replay(),
             members,
+            with_latest_members: running().filter(has_latest_members).map(NodeView::id).collect(),
             authority,
             tallies: tallies.collect(),
             contenders: NodeSet::EMPTY,
@@ -283,13 +289,21 @@ impl Reach {
 
     /// The tally of the best-connected node that could lead; empty if there is none.
     pub(crate) fn best(&self) -> Tally {
+        self.best_among(self.contenders).unwrap_or(self.authority)
+    }
+
+    /// Like [`Self::best`], but among the nodes that have the latest configuration, if there are any.
+    pub(super) fn best_of_latest(&self) -> Option<Tally> {
+        self.best_among(self.contenders.intersection(self.with_latest_members))
+    }
+
+    fn best_among(&self, nodes: NodeSet) -> Option<Tally> {
         // Prefer a majority, then the latest configuration, then more voters. `Reverse` lets the first of equals win.
         let rank = |tally: &Tally| {
-            let is_latest = tally.voters() == self.authority().voters();
+            let is_latest = self.with_latest_members.contains(tally.server());
             Reverse((tally.is_enough(), is_latest, tally.counted().len()))
         };
-        let tallies = self.contenders.iter().map(|node| self.tally(node));
-        tallies.min_by_key(rank).unwrap_or(self.authority())
+        nodes.iter().map(|node| self.tally(node)).min_by_key(rank)
     }
 
     /// The running nodes that a node reaches in both directions, including itself; empty if it is not running.
@@ -343,7 +357,8 @@ impl Reach {
     /// best-connected node; `None` if the search gives up.
     pub fn connected(&self) -> Option<usize> {
         let mut steps_left = CLIQUE_STEPS_MAX;
-        let running_voters = self.running.intersection(self.best().voters());
+        let running_voters =
+            self.running.intersection(self.best_of_latest().unwrap_or(self.best()).voters());
         let size = self.largest_clique(0, running_voters, &mut steps_left);
         if steps_left > 0 { Some(size) } else { None }
     }

@@ -1,7 +1,7 @@
 //! Finds out what a read without a log entry waits for (diss. 6.4), and which replies bring it closer to its answer.
 
 use super::Facts;
-use crate::raft::ids::{Index, NodeId, RequestId, Term};
+use crate::raft::ids::{Index, NodeId, NodeSet, RequestId, Term};
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::{NoLease, Tally};
 use crate::raft::transport::Message;
@@ -182,6 +182,13 @@ impl LeaseEnd {
         view.nodes()
             .filter(has_ended)
             .map(|node| Self { leader: node.id(), term: node.hard_state().term })
+    }
+
+    pub(crate) fn leaders(view: ClusterView<'_>) -> NodeSet {
+        if !view.setup().node.lease {
+            return NodeSet::EMPTY;
+        }
+        Self::all(view).map(|end| end.leader).collect()
     }
 }
 

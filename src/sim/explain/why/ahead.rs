@@ -9,13 +9,11 @@ use crate::raft::node::event::words::ticks;
 use crate::raft::node::{MemberChange, Role};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::action::{
-    Heal, Links, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick,
-    Request, RequestTarget,
+    Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
+    RequestTarget,
 };
-use crate::sim::cluster::event::{Fact, RequestId};
-use crate::sim::cluster::{
-    Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NORMAL_CLOCK_RATE, NodeView,
-};
+use crate::sim::cluster::event::{Fact, RequestId, Setting};
+use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::sim::explain::Explanation;
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::wording::{Circumstances, OnCopy, explain_in, is_circumstance};
@@ -110,7 +108,7 @@ pub(crate) fn wait_after(
 }
 
 impl Suggestion {
-    fn new(statement: impl Into<String>, action: Action) -> Self {
+    pub(super) fn new(statement: impl Into<String>, action: Action) -> Self {
         Self { statement: statement.into(), action }
     }
 
@@ -120,6 +118,18 @@ impl Suggestion {
 
     pub(crate) fn elect(node: NodeId) -> Self {
         Self::on_node(node, "elect", NodeAction::Elect)
+    }
+
+    pub(crate) fn crash(node: NodeId) -> Self {
+        Self::on_node(node, "crash", NodeAction::Crash)
+    }
+
+    pub(crate) fn heal() -> Self {
+        Self::new("heal", Action::Network(NetworkAction::Heal(Heal::Everything)))
+    }
+
+    pub(crate) fn check_quorum() -> Self {
+        Self::new("set checkquorum on", Action::Set(Setting::CheckQuorum(true)))
     }
 
     pub(crate) fn deliver(message: MessageNumber) -> Self {
@@ -140,51 +150,9 @@ impl Suggestion {
         Self::new(statement, Action::Submit(RequestTarget::Leader, Request::Members(change)))
     }
 
-    /// The statements that end the current faults of processes, links, disks and clocks, and switch rules back on.
-    pub(crate) fn remedies(view: ClusterView<'_>) -> Vec<Self> {
-        let network = view.network();
-        let mut suggestions: Vec<_> = view.nodes().filter_map(Self::remedy_for).collect();
-        if network.has_cuts() {
-            suggestions
-                .push(Self::new("heal", Action::Network(NetworkAction::Heal(Heal::Everything))));
-        }
-        if network.losses().next().is_some() {
-            suggestions.push(Self::new("keep", Action::Network(NetworkAction::Keep(None))));
-        }
-        if network.holds().next().is_some() || view.messages_in_flight().any(|flight| flight.held) {
-            suggestions.push(Self::new("release", Action::Network(NetworkAction::Release(None))));
-        }
-        if network.has_latency() {
-            let action = Action::Network(NetworkAction::Latency(Links::ALL, 0));
-            suggestions.push(Self::new("latency off", action));
-        }
-        for rule in view.rules().off() {
-            suggestions.push(Self::new(format!("mend {rule}"), Action::SetRule(rule, true)));
-        }
-        suggestions
-    }
-
-    /// The statement that ends a server's first fault; `None` if it has none, or none that can be ended.
-    fn remedy_for(node: NodeView<'_>) -> Option<Self> {
-        let id = node.id();
-        match node.role() {
-            // A server with a damaged disk cannot start.
-            None if node.damage().is_some() => None,
-            None => Some(Self::on_node(id, "restart", NodeAction::Restart)),
-            Some(_) if node.is_paused() => Some(Self::on_node(id, "resume", NodeAction::Resume)),
-            Some(_) if !node.syncs() => {
-                let action = Action::Node(NodeSelector::These(vec![id]), NodeAction::Sync(true));
-                Some(Self::new(format!("sync {id} on"), action))
-            }
-            Some(_) if node.clock_rate() == 0 => {
-                let action = Action::Node(
-                    NodeSelector::These(vec![id]),
-                    NodeAction::Clock(NORMAL_CLOCK_RATE),
-                );
-                Some(Self::new(format!("clock {id} 1"), action))
-            }
-            Some(_) => None,
-        }
+    /// Returns whether the statement has had its effect.
+    pub(super) fn run_on(&self, cluster: &mut Cluster, buffer: &mut EventBuffer) -> bool {
+        cluster.act(&self.action, buffer).is_ok_and(|no_effects| no_effects.is_empty())
     }
 }
 
@@ -198,11 +166,12 @@ impl<'a> Lookahead<'a> {
     }
 
     /// Finds ways to reach the wanted event, each as a line of statements with its predicted result. Tries waiting, and
-    /// each of `suggestions` that is faster. If none works, tries ending one fault, and then as many faults as it
+    /// each of `suggestions` that is faster. If none works, tries one of `remedies`, and then as many as it
     /// takes.
     pub(crate) fn advice(
         &self,
         suggestions: &[Suggestion],
+        remedies: &[Suggestion],
         is_wanted: EventFilter<'_>,
     ) -> Vec<(String, Prediction)> {
         let mut advice = Vec::new();
@@ -215,8 +184,7 @@ impl<'a> Lookahead<'a> {
         if !advice.is_empty() {
             return advice;
         }
-        let remedies = Suggestion::remedies(self.view);
-        advice.extend(self.try_each(&remedies, ticks_to_beat, is_wanted));
+        advice.extend(self.try_each(remedies, ticks_to_beat, is_wanted));
         if advice.is_empty() {
             let combination: Vec<_> = remedies.iter().chain(suggestions.first()).collect();
             advice.extend(self.minimal_advice(combination, is_wanted));
@@ -277,11 +245,8 @@ impl<'a> Lookahead<'a> {
     ) -> Option<Prediction> {
         let mut fork = self.view.fork();
         let mut buffer = EventBuffer::default();
-        for suggestion in suggestions {
-            let no_effect_reasons = fork.act(&suggestion.action, &mut buffer).ok()?;
-            if !no_effect_reasons.is_empty() {
-                return None;
-            }
+        if !suggestions.iter().all(|suggestion| suggestion.run_on(&mut fork, &mut buffer)) {
+            return None;
         }
         let start = self.view.now();
         let work_at_start = self.view.work();
@@ -312,7 +277,7 @@ impl<'a> Lookahead<'a> {
 
     /// How far to look ahead: several election timeouts, and beyond the last timer that is running. Latency adds
     /// to that twice: for an election, and for a commit.
-    fn horizon_ticks(&self) -> u64 {
+    pub(super) fn horizon_ticks(&self) -> u64 {
         let timeout_max = self.view.setup().node.election_ticks.map_or(0, |(_, max)| max);
         let timers = self.view.nodes().filter_map(NodeView::election_timer);
         let longest_timer = timers.map(|timer| timer.left).max().unwrap_or(0);

@@ -2,11 +2,12 @@
 //! running.
 //!
 //! For a leader, the answer gives the votes it won with, and whether it can make progress. Hypothetical votes come from
-//! asking clones of the servers.
+//! [`super::replies`].
 
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
 use super::outlook::{describe_no_leader, describe_timer};
+use super::replies::{Reply, replies_to};
 use super::{Answer, AnswerContext, latency};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
@@ -440,19 +441,17 @@ fn explain_prospects(
         answer.add_reason(format!("{id}'s disk does not sync, so it cannot ask for votes"));
         return;
     }
-    let mut grants = Vec::new();
-    let mut refusals = Vec::new();
-    for voter in node.members().voters.iter().filter(|voter| *voter != id) {
-        match cx.facts.view.node(voter).and_then(|voter_node| would_reply(voter_node, node)) {
-            Some(reply) if is_granted(&reply) => grants.push((voter, reply)),
-            Some(reply) => refusals.push((voter, reply)),
-            None => {}
-        }
+    let mut replies = replies_to(cx.facts.view, node);
+    replies.retain(|reply| node.members().voters.contains(reply.voter));
+    let (grants, mut refusals): (Vec<_>, Vec<_>) = replies.into_iter().partition(Reply::is_granted);
+    refusals.sort_by(|a, b| b.condition.cmp(&a.condition));
+    for group in refusals.chunk_by(|a, b| a.condition == b.condition) {
+        let decisions: Vec<_> = group.iter().map(|it| (it.voter, it.decision)).collect();
+        add_refusals(cx, &decisions, &format!("{}, ", group[0].condition), "would refuse", answer);
     }
-    add_refusals(cx, &refusals, &format!("if {id} asked now, "), "would refuse", answer);
 
     let mut supporters = NodeSet::from_iter([id]);
-    for (voter, grant) in grants {
+    for Reply { voter, decision: grant, .. } in grants {
         if !reached.counted().contains(voter) {
             continue;
         }
@@ -496,13 +495,4 @@ fn describe_dropped(cx: &AnswerContext<'_>, messages: [VoteMessage; 2]) -> Optio
         }
     }
     None
-}
-
-pub(crate) fn is_granted(event: &Event) -> bool {
-    matches!(event, Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
-}
-
-/// A voter's decision if the candidate asked now; `None` if either is down.
-pub(crate) fn would_reply(voter: NodeView<'_>, candidate: NodeView<'_>) -> Option<Event> {
-    voter.raft()?.would_reply_to(candidate.raft()?)
 }

@@ -4,7 +4,7 @@
 //! ([`ahead`]), and never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a
 //! prediction. Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has
 //! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`]. They share `outlook`,
-//! which predicts what happens if the user only waits.
+//! which predicts what happens if the user only waits, `replies`, which predicts votes, and `remedies`.
 
 pub(crate) mod ahead;
 pub mod commits;
@@ -15,6 +15,8 @@ pub mod messages;
 pub(crate) mod outlook;
 pub mod quiet;
 pub mod refusals;
+mod remedies;
+mod replies;
 pub mod waiting;
 
 use super::facts::Facts;
@@ -262,7 +264,7 @@ impl Answer {
         suggestions: &[Suggestion],
         is_wanted: EventFilter<'_>,
     ) -> bool {
-        let advice = cx.lookahead.advice(suggestions, is_wanted);
+        let advice = cx.lookahead.advice(suggestions, &cx.facts.remedies(), is_wanted);
         let has_advice = !advice.is_empty();
         for (statement, prediction) in advice {
             let result = prediction.describe_and_claim(cx, &statement);

@@ -148,7 +148,7 @@ pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, suffix:
     }
 }
 
-fn is_timeout(event: &ClusterEvent) -> bool {
+pub(super) fn is_timeout(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(

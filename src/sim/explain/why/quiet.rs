@@ -96,11 +96,12 @@ fn is_progress(event: &ClusterEvent) -> bool {
 
 /// Whether an event is more than routine traffic. Unlike [`is_progress`], this includes requests, elections and
 /// refusals, which can repeat for ever without any progress.
-fn is_significant(event: &ClusterEvent) -> bool {
+pub(crate) fn is_significant(event: &ClusterEvent) -> bool {
     let is_attempt = matches!(
         event.fact,
         Fact::Node(
             Event::Campaign { .. }
+                | Event::Precampaign { .. }
                 | Event::SteppedDown { .. }
                 | Event::VoteGranted { .. }
                 | Event::VoteDenied { .. }

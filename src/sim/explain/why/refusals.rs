@@ -1,7 +1,8 @@
 //! Answers about refusals: what a server last refused, under which rule, and whether it still would.
 
 use super::ahead::{Suggestion, is_event};
-use super::leading::{is_granted, vote_reason, would_reply};
+use super::leading::vote_reason;
+use super::replies::replies_to;
 use super::{Answer, AnswerContext};
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::{self, Wording};
@@ -78,10 +79,11 @@ fn explain_refused_vote(
             .add_reason(format!("{candidate} now leads term {}", candidate_node.hard_state().term));
         return;
     }
-    let Some(reply) = would_reply(voter, candidate_node) else { return };
-    let verb = if is_granted(&reply) { "agree" } else { "refuse" };
-    let reason = vote_reason(cx, id, &reply, Wording::ONE);
-    answer.add_reason(format!("if {candidate} asked now, {id} would {verb}: {reason}"));
+    let replies = replies_to(cx.facts.view, candidate_node);
+    let Some(reply) = replies.iter().find(|reply| reply.voter == id) else { return };
+    let verb = if reply.is_granted() { "agree" } else { "refuse" };
+    let reason = vote_reason(cx, id, &reply.decision, Wording::ONE);
+    answer.add_reason(format!("{}, {id} would {verb}: {reason}", reply.condition));
     let grants_vote = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::VoteGranted { to, .. }) if to == candidate)

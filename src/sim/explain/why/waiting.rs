@@ -27,6 +27,9 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     };
     let Some(raft) = node.raft() else {
         answer.add_reason(format!("{id} is down, and {}", cx.facts.left_behind(node)));
+        if cx.facts.is_removed(id) {
+            answer.add_reason(format!("{id} was removed, so the cluster does not need it"));
+        }
         answer.advise(cx, &[], &starts_running);
         return;
     };

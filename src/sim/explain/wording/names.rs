@@ -94,12 +94,17 @@ pub(crate) fn distinct_in_sentence(run: &dyn Circumstances, bytes: &[u8]) -> Str
     format!("\"{}\" ({} bytes)", distinct(run, &[], bytes, TEXT_CHARS_MAX), bytes.len())
 }
 
-/// Like [`payload_in_brief`], but different commands look different. `deleted` has entries that are gone from the logs.
+/// Like [`payload_in_brief`], but different commands look different, and a change of one server is named as it is typed.
+/// `deleted` has entries that are gone from the logs.
 pub(crate) fn distinct_in_brief(
     run: &dyn Circumstances,
     deleted: Option<&RaftLog>,
-    payload: Payload<'_>,
+    entry: Entry<'_>,
 ) -> String {
+    if let Some(change) = run.cluster().and_then(|cluster| cluster.change_by(entry)) {
+        return format!("{} {}", <&str>::from(change.what), change.node);
+    }
+    let payload = entry.payload;
     let Ok(command) = decode_command(payload.as_bytes()) else { return payload_in_brief(payload) };
     let nodes = run.cluster().into_iter().flat_map(ClusterView::nodes);
     let logs: Vec<_> = nodes.map(NodeView::log).chain(deleted).collect();
@@ -183,7 +188,8 @@ pub(crate) fn name_commands(
     first: Index,
     names_max: usize,
 ) -> Option<String> {
-    let setup = run.cluster()?.setup();
+    let cluster = run.cluster()?;
+    let setup = cluster.setup();
     let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
     let mut named: Vec<_> =
         searched.filter(|entry| !setup.has_placeholder_command(*entry)).collect();
@@ -196,7 +202,13 @@ pub(crate) fn name_commands(
     }
     let name = |entry: &Entry<'_>| match entry.payload {
         Payload::Noop => "a no-op".to_owned(),
-        payload @ Payload::Command(_) => as_noun(distinct_in_brief(run, Some(log), payload)),
+        // Without the members before it, there is no telling which statement made the change.
+        Payload::Command(bytes)
+            if members_of(bytes).is_some() && cluster.members_before(*entry).is_none() =>
+        {
+            "a change of members".to_owned()
+        }
+        Payload::Command(_) => as_noun(distinct_in_brief(run, Some(log), *entry)),
     };
     let mut names: Vec<_> = named.iter().map(name).collect();
     let unnamed_count = log.last_index().above(first.prev()) - names.len() as u64;

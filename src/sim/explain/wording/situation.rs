@@ -175,7 +175,7 @@ fn describe_situation(
 
 fn name_write(context: &SituationContext<'_>, entry: Entry<'_>, naming: Naming) -> String {
     match naming {
-        Naming::Commands => as_noun(distinct_in_brief(context.run, None, entry.payload)),
+        Naming::Commands => as_noun(distinct_in_brief(context.run, None, entry)),
         Naming::Indexes => format!("#{}", entry.index),
     }
 }

@@ -1,5 +1,6 @@
 //! The keys that the Now pane offers. They always stand in the same order: those that move through time, and then a write,
 //! a crash or a restart, and a split or a heal. They lead to writes on both sides of a split, and to a repair.
+//! A remedy is left out if it would end no member's fault, or do harm to a copy of the cluster.
 
 use crate::raft::command::Command;
 use crate::raft::ids::{NodeId, NodeSet};
@@ -139,8 +140,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     let has_next = is_paused && has_next_milestone(view, situation);
     if is_paused {
         offers.extend(has_next.then(|| Offer::new(BindingId::NextMilestone, "next")));
-        let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);
-        offers.extend(is_voting.then(|| Offer::new(BindingId::Step, "step")));
+        offers.extend(is_vote_arriving(view).then(|| Offer::new(BindingId::Step, "step")));
         offers.extend(follow(view));
     }
     if matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
@@ -159,6 +159,15 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     offers
 }
 
+/// Whether a message of an election is on its way to a running server.
+fn is_vote_arriving(view: &View<'_>) -> bool {
+    let votes = view.topics().iter().filter(|(_, topic)| *topic == Topic::Election);
+    votes.filter_map(|(number, _)| view.cluster.message_in_flight(number)).any(|flight| {
+        flight.is_deliverable()
+            && view.cluster.node(flight.envelope.to).is_some_and(NodeView::is_running)
+    })
+}
+
 /// Whether there is a milestone to go on to, and more reason to wait for it than to act.
 fn has_next_milestone(view: &View<'_>, situation: Situation<'_>) -> bool {
     let is_at_rest = match situation {
@@ -173,15 +182,15 @@ fn has_next_milestone(view: &View<'_>, situation: Situation<'_>) -> bool {
 
 /// The offers that bring servers back or connect them again. If no key does that, a statement that ends some other fault.
 pub(crate) fn remedies(view: &View<'_>) -> Vec<Offer> {
-    let paused = view.cluster.nodes().find(|node| node.is_paused() && has_digit(node.id()));
-    let keys = [restart(view), paused.map(|node| resume(node.id())), heal(view)];
+    let keys = [restart(view), resume(view), heal(view)];
     if keys.iter().any(Option::is_some) {
         return keys.into_iter().flatten().collect();
     }
-    let mut statements = Suggestion::remedies(view.cluster).into_iter().map(|it| it.statement);
-    // No link is cut, and a rule that is off is an experiment rather than a fault.
-    let statement = statements.find(|it| it != "heal" && !it.starts_with("mend"));
-    Vec::from_iter(statement.map(|it| Offer::statement(&it)))
+    // `heal` has just been tried, and a rule that is off is an experiment rather than a fault.
+    let mut remedies = view.facts.remedies();
+    remedies.retain(|it| it.statement != "heal" && !it.statement.starts_with("mend"));
+    let remedy = remedies.iter().find(|it| view.facts.is_helped_by(it));
+    Vec::from_iter(remedy.map(|it| Offer::statement(&it.statement)))
 }
 
 fn has_digit(server: NodeId) -> bool {
@@ -216,11 +225,17 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             .collect();
     }
     match situation {
+        Situation::Disturbed { .. } if view.facts.has_no_quorum() => remedies(view),
         Situation::Disturbed { disturbance, .. } => match disturbance {
             Disturbance::SlowRoundTrip(round_trip) => {
                 Vec::from(round_trip.remedies().map(|text| Offer::statement(&text)))
             }
-            Disturbance::Paused(id) => vec![resume(id)],
+            Disturbance::Paused(_) => Vec::from_iter(resume(view)),
+            Disturbance::FixedTimeout(_) | Disturbance::UnreliableNetwork
+                if view.facts.leader.is_none() =>
+            {
+                remedies(view)
+            }
             _ => heal(view).map_or_else(|| against_outsider(view), |it| vec![it]),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
@@ -277,32 +292,35 @@ fn deliver(view: &View<'_>) -> Option<Offer> {
 }
 
 fn restart(view: &View<'_>) -> Option<Offer> {
-    let can_return = |node: &NodeView<'_>| {
-        let is_member = !view.facts.is_removed(node.id()) && !view.facts.is_not_added(node.id());
-        !node.is_up() && node.damage().is_none() && is_member
-    };
-    let down = view.cluster.nodes().find(can_return)?.id();
-    has_digit(down).then(|| restart_server(down))
+    view.cluster.nodes().filter(|node| !node.is_up()).find_map(|node| bring_back(view, node))
+}
+
+fn resume(view: &View<'_>) -> Option<Offer> {
+    view.cluster.nodes().filter(|node| node.is_paused()).find_map(|node| bring_back(view, node))
+}
+
+/// The offer to restart or resume a server that is not running.
+fn bring_back(view: &View<'_>, node: NodeView<'_>) -> Option<Offer> {
+    let remedy = view.facts.remedy_for(node)?;
+    let binding = if node.is_up() { BindingId::PauseServer } else { BindingId::Restart };
+    (has_digit(node.id()) && view.facts.is_helped_by(&remedy))
+        .then(|| Offer::on(node.id(), binding, &remedy.statement))
 }
 
 /// The ways to keep a server that is no member from deposing leaders.
 fn against_outsider(view: &View<'_>) -> Vec<Offer> {
-    let Some(node) = view.cluster.nodes().find(|it| view.is_outsider(*it)) else {
+    let Some(id) = view.cluster.nodes().find(|it| view.is_outsider(*it)).map(NodeView::id) else {
         return Vec::new();
     };
-    let id = node.id();
-    let is_heeded = node.raft().is_some_and(|raft| !raft.settings().checks_quorum());
-    let setting = is_heeded.then(|| Offer::statement("set checkquorum on"));
-    let crash = has_digit(id).then(|| Offer::on(id, BindingId::Crash, &format!("crash {id}")));
-    setting.into_iter().chain(crash).collect()
-}
-
-fn resume(server: NodeId) -> Offer {
-    Offer::on(server, BindingId::PauseServer, &format!("resume {server}"))
-}
-
-fn restart_server(server: NodeId) -> Offer {
-    Offer::on(server, BindingId::Restart, &format!("restart {server}"))
+    let (setting, crash) = (Suggestion::check_quorum(), Suggestion::crash(id));
+    let mut offers = Vec::new();
+    if view.facts.is_helped_by(&setting) {
+        offers.push(Offer::statement(&setting.statement));
+    }
+    if has_digit(id) && view.facts.is_helped_by(&crash) {
+        offers.push(Offer::on(id, BindingId::Crash, &crash.statement));
+    }
+    offers
 }
 
 fn start_election(server: NodeId) -> Offer {
@@ -314,8 +332,8 @@ fn write_to(server: NodeId) -> Offer {
 }
 
 fn heal(view: &View<'_>) -> Option<Offer> {
-    let has_cut = view.facts.has_cut_link();
-    if has_cut { Some(Offer::new(BindingId::Heal, "heal the network")) } else { None }
+    let helps = view.facts.has_cut_link() && view.facts.is_helped_by(&Suggestion::heal());
+    helps.then(|| Offer::new(BindingId::Heal, "heal the network"))
 }
 
 /// The offers for an idle cluster. A server that is down comes back before the next fault.
@@ -328,7 +346,10 @@ fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
         return vec![write, restart];
     }
     let crash = Offer::on(leader, BindingId::Crash, &format!("crash {leader}"));
-    let split = minority_split(view).map(|_| Offer::new(BindingId::Split, "split"));
+    // With a voter gone for good, the other side may have no majority either.
+    let has_all_voters = view.facts.reach.tally(leader).uncounted().is_empty();
+    let groups = minority_split(view).filter(|_| has_all_voters);
+    let split = groups.map(|_| Offer::new(BindingId::Split, "split"));
     [write, crash].into_iter().chain(split).collect()
 }
 
@@ -383,7 +404,7 @@ fn steps_to_repair(view: &View<'_>, divergence: Divergence<'_>) -> Vec<Offer> {
         return Vec::from_iter(write_unless_committing(view, leader));
     }
     if !absent.is_up() {
-        return Vec::from_iter(absent.damage().is_none().then(|| restart_server(absent.id())));
+        return Vec::from_iter(bring_back(view, absent));
     }
     let has_write = leader.log().iter_from(first).any(|entry| entry.payload != Payload::Noop);
     if !has_write && absent.role() == Some(Role::Leader) {

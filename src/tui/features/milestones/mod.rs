@@ -36,9 +36,9 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
     app.simulation.stop();
     let start = app.simulation.view().now();
     movement(&mut app.simulation).map_err(|error| match error {
-        NoMilestone::AtRest | NoMilestone::NoneWithin(_) | NoMilestone::OnlyTermsRise(..) => {
+        NoMilestone::AtRest(_) | NoMilestone::NoneWithin(_) | NoMilestone::OnlyTermsRise(..) => {
             let view = app.view();
-            let reply = last_reply(&view).filter(|_| error == NoMilestone::AtRest);
+            let reply = last_reply(&view).filter(|_| matches!(error, NoMilestone::AtRest(_)));
             format!("{} {}.", reply.unwrap_or(error.to_string()), advice(&view).join(", "))
         }
         _ => error.to_string(),
@@ -67,9 +67,13 @@ fn advice(view: &View<'_>) -> Vec<String> {
     let mut advice: Vec<_> = offers::remedies(view).iter().map(|it| it.as_clause(view)).collect();
     let has_faults = !advice.is_empty();
     let has_leader = view.facts.leader.is_some_and(|it| view.facts.reach.has_majority(it.id()));
+    let is_handing_over = view.facts.leader.and_then(|it| view.facts.transfer(it)).is_some();
+    // The key writes to the selected server if that is a stale leader.
+    let is_write_useful =
+        has_leader && !is_handing_over && !view.facts.is_stale_leader(view.selected());
 
     let others = [
-        (has_leader, BindingId::Write, "writes"),
+        (is_write_useful, BindingId::Write, "writes"),
         (!has_faults && !has_leader, BindingId::Elect, "starts an election"),
         (!has_faults, BindingId::Crash, "crashes a server"),
         (!has_faults && view.cluster.node_count() > 1, BindingId::Split, "splits the network"),

@@ -300,7 +300,7 @@ fn process_status(view: &View<'_>) -> Vec<String> {
 /// How many servers are connected, or how the network is split.
 fn connectivity_field(view: &View<'_>) -> Line<'static> {
     let theme = view.theme;
-    let best_reach = view.facts.best_reach();
+    let best_reach = view.facts.latest_reach();
     let groups = view.facts.reach.apart();
     let has_quorum = !view.facts.has_no_quorum();
     let warning = Span::styled(if has_quorum { "" } else { " NO QUORUM" }, theme.lost().bold());

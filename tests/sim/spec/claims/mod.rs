@@ -10,6 +10,7 @@
 //! A claim that cannot be judged is counted as waived, in [`coverage`], and each kind must be judged in most of its
 //! cases. With `-- --nocapture`, the test prints the share for each kind.
 
+mod advice;
 mod asking;
 mod be;
 mod built_in;

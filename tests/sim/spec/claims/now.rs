@@ -35,6 +35,8 @@ const ELECTION_OFFER: &str = "offer of an election";
 const HEAL_OFFER: &str = "offer to heal";
 const FOLLOW_OFFER: &str = "offer to follow a repair";
 const STEP_OFFER: &str = "offer to step";
+/// With more messages in flight, the window does not look at what they are for.
+const FLIGHTS_EXAMINED_MAX: usize = 1000;
 const OFFER_ORDER: [&str; 10] = ["n", "e", "J", "N", "c", "x", "r", "p", "H", "z"];
 
 /// The kinds that [`check`] counts, besides [`NOW`].
@@ -683,13 +685,14 @@ impl Moment<'_> {
         from == to || !self.loses(from, to)
     }
 
-    /// Whether the numbers end with the leader, the running servers to which it is linked in this way, and the size.
+    /// Whether the numbers end with the leader, its running voters to which it is linked in this way, and all its voters.
     fn counts_links(&self, numbers: &[u64], is_linked: impl Fn(u64, u64) -> bool) -> bool {
         let [.., id, count, size] = *numbers else { return false };
+        let voters = &self.s(id).voters;
         let linked =
-            || self.up().filter(|s| !s.paused && self.is_voter(s.id) && is_linked(id, s.id));
+            || self.up().filter(|s| !s.paused && voters.contains(&s.id) && is_linked(id, s.id));
         self.truth.leader().is_some_and(|s| s.id == id)
-            && (count, size) == (linked().count() as u64, self.size())
+            && (count, size) == (linked().count() as u64, voters.len() as u64)
             && linked().all(|s| s.id == id || !(self.holds(id, s.id) || self.holds(s.id, id)))
     }
 
@@ -797,17 +800,13 @@ impl Moment<'_> {
         let ranks = keys.filter_map(|key| OFFER_ORDER.iter().position(|it| *it == key));
         demand!(ranks.is_sorted(), "the offers are out of order, in `{line}`");
         if let Some((keys, _)) = line.split_once("start election") {
-            // The only voter wins in the step in which it campaigns.
-            let has_begun = |s: &Server| {
-                matches!(s.role, Role::Candidate | Role::Leader) && s.term() > self.s(s.id).term()
-            };
             // Without a digit, the offer is for the selected server, which is s1.
-            let elect =
-                format!("elect s{}; {}", numbers(keys).first().unwrap_or(&1), self.wait(8, 1));
-            let starts = self.eventually_holds(&elect, |spec| {
-                spec.servers.values().filter(|s| s.up).any(has_begun)
-            });
-            demand!(starts, "no election starts after `{line}`");
+            let id = numbers(keys).first().copied().unwrap_or(1);
+            // A pre-vote and a vote are four messages in a row, and each may wait for a disk.
+            let trips = 4 * (self.delay_max() + self.run.view().sync_ticks());
+            let elect = format!("elect s{id}; {}", self.wait(20 + trips, 2));
+            let wins = self.eventually_holds(&elect, |spec| leaders(spec).any(|s| s.id == id));
+            demand!(wins, "s{id} does not win after `{line}`");
             coverage.judged(ELECTION_OFFER);
         }
         if let Some((_, rest)) = line.split_once("follow ") {
@@ -829,9 +828,13 @@ impl Moment<'_> {
                         | Body::AskFirst { .. }
                         | Body::WouldVote { .. }
                 );
-                is_vote && self.s(packet.to).up
+                is_vote && self.s(packet.to).up && !self.s(packet.to).paused
             };
-            if self.truth.spec.messages.values().any(is_vote) {
+            let messages = &self.truth.spec.messages;
+            // A step does not lead to a held message.
+            let flights = messages.values().zip(self.run.view().messages_in_flight());
+            let mut arriving = flights.filter(|(_, flight)| !flight.held).map(|(it, _)| it);
+            if messages.len() <= FLIGHTS_EXAMINED_MAX && arriving.any(is_vote) {
                 demand!(line.contains("[e]"), "votes are in flight, in `{line}`");
                 coverage.judged(STEP_OFFER);
             }

@@ -10,7 +10,7 @@ use granary::cluster::action::{
     Action, Cut, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
     NodeSelector, Pick, Request, RequestTarget,
 };
-use granary::cluster::event::{Loss, Setting};
+use granary::cluster::event::{Cause, Loss, Setting};
 use granary::cluster::{Cluster, ClusterEvent, EventBuffer, Fact, NodeView};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
@@ -70,7 +70,8 @@ fn is_worded_as(event: &ClusterEvent, sentence: &str, run: &Run) -> bool {
             })
         }
         Fact::Asked { .. } => {
-            event.node.is_some_and(|node| sentence == format!("{node} {}", explain(event).brief))
+            let subject = event.node.map_or(String::new(), |node| format!("{node} "));
+            sentence == subject + &explain(event).brief
         }
         Fact::Node(Event::Taken { from, .. }) => {
             format!("{} from {from}", sentence.replace(&format!("{from}'s "), "")) == plain
@@ -224,13 +225,44 @@ pub fn times_out_first(run: &Run, node: NodeId, after: u64) -> bool {
         && events.iter().any(|event| event.tick.0 == due && event.node == Some(node))
 }
 
-/// The servers that would vote for a candidate if it asked now and its requests arrived first; or why that cannot be
-/// tried.
+/// Whether a voter grants the request of the candidate's first campaign in `events`. `None` if it gets none.
+pub fn first_reply(events: &[ClusterEvent], candidate: NodeId, voter: NodeId) -> Option<bool> {
+    let own_facts = || events.iter().filter(|it| it.node == Some(candidate)).map(|it| &it.fact);
+    let request = own_facts().find_map(|fact| match *fact {
+        Fact::Node(Event::Campaign { term, .. }) => Some((MessageKind::Vote, term.0)),
+        Fact::Node(Event::Precampaign { term, .. }) => Some((MessageKind::PreVote, term.0 - 1)),
+        _ => None,
+    })?;
+    let is_request = |message| {
+        own_facts().any(|fact| {
+            matches!(*fact, Fact::Sent { number, brief, term, .. } if number == message && (brief.kind(), term.0) == request)
+        })
+    };
+    events.iter().filter(|it| it.node == Some(voter)).find_map(|event| {
+        let is_granted = match event.fact {
+            Fact::Node(Event::VoteGranted { .. } | Event::PrevoteGranted { .. }) => true,
+            Fact::Node(
+                Event::VoteDenied { .. }
+                | Event::PrevoteDenied { .. }
+                | Event::RequestIgnored { .. }
+                | Event::PromiseKept { .. },
+            ) => false,
+            _ => return None,
+        };
+        matches!(event.cause, Cause::Message(number) if is_request(number)).then_some(is_granted)
+    })
+}
+
+/// The servers that would vote for a candidate if it asked now; or why that cannot be tried. A request that would not
+/// arrive by itself is delivered at once.
 pub fn votes_for(run: &Run, tally: Tally) -> Result<Ids, &'static str> {
     let (view, id) = (run.view(), tally.server());
     let mut copy = view.fork();
     let seen = view.node(id).expect("it is up");
     let network = view.network();
+    let mut undisturbed = view.fork();
+    let mut later = run_action(&mut undisturbed, &on(id, NodeAction::Elect));
+    later.extend(run_action(&mut undisturbed, &Action::Tick(250)));
     run_action(&mut copy, &Action::Set(Setting::Loss(0)));
     let mut asked = run_action(&mut copy, &on(id, NodeAction::Elect));
     let is_trial = asked.iter().any(|it| matches!(it.fact, Fact::Node(Event::Precampaign { .. })));
@@ -266,7 +298,8 @@ pub fn votes_for(run: &Run, tally: Tally) -> Result<Ids, &'static str> {
                     Fact::Node(Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
                 )
             };
-            if run_action(&mut copy.clone(), &deliver).iter().any(grants) {
+            let at_once = || run_action(&mut copy.clone(), &deliver).iter().any(grants);
+            if first_reply(&later, id, to).unwrap_or_else(at_once) {
                 votes.insert(to.0);
             }
         }

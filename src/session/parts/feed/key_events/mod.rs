@@ -7,7 +7,7 @@ pub(in crate::session) mod rounds;
 pub(in crate::session) mod rule;
 
 use super::branches::Dated;
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::AppendDenial;
 use crate::sim::cluster::event::{ClusterEvent, EventId, Fact};
@@ -76,9 +76,26 @@ pub(crate) struct KeyEvent {
     pub(crate) is_alarm: bool,
     /// The step count after its step.
     pub(in crate::session) steps: u64,
-    /// Whether the cluster was at rest after its step.
-    is_at_rest: bool,
+    state: StateAfter,
     pub(in crate::session) round: Round,
+}
+
+/// The lasting states after a key event's step. Such a state is a conclusion only if the key event before did not have it,
+/// so one that comes and goes by itself is told once.
+#[derive(Clone, Copy, Debug, Default)]
+struct StateAfter {
+    is_at_rest: bool,
+    /// The leaders whose leases had run out.
+    ended_leases: NodeSet,
+}
+
+impl StateAfter {
+    fn union(self, other: Self) -> Self {
+        Self {
+            is_at_rest: self.is_at_rest || other.is_at_rest,
+            ended_leases: self.ended_leases.union(other.ended_leases),
+        }
+    }
 }
 
 impl Dated for KeyEvent {

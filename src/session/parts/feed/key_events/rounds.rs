@@ -1,7 +1,7 @@
 //! Records the key events of each step, and groups them into rounds.
 
 use super::rule::Rule;
-use super::{KeyEvent, Kind};
+use super::{KeyEvent, Kind, StateAfter};
 use crate::raft::ids::Tick;
 use crate::raft::transport::MessageNumber;
 use crate::session::parts::feed::branches::Branches;
@@ -9,6 +9,7 @@ use crate::sim::cluster::Step;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact};
 use crate::sim::explain::facts::conclusions::{Conclusion, Rest};
+use crate::sim::explain::facts::reads::LeaseEnd;
 use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
 use std::sync::Arc;
@@ -52,7 +53,7 @@ impl FinishedStep<'_> {
     /// Appends the step's key events to those of its path.
     pub fn record(&self, key_events: &mut Branches<KeyEvent>) {
         let Some(first) = self.events.first() else { return };
-        let was_at_rest = key_events.newest_first().next().is_some_and(|it| it.is_at_rest);
+        let before = key_events.newest_first().next().map(|it| it.state).unwrap_or_default();
         for event in self.events {
             let kind = self.rule(key_events).kind_of(event);
             if let Some(kind) = kind.or(self.is_alarm(event).then_some(Kind::Other)) {
@@ -70,10 +71,15 @@ impl FinishedStep<'_> {
         if let Some(split_vote) = self.rule(key_events).new_split_vote(self.moment.steps) {
             self.push(key_events, first, Kind::SplitVote, Some(Conclusion::SplitVote(split_vote)));
         }
-        if let Some(end) = self.rule(key_events).new_lease_end() {
-            self.push(key_events, first, Kind::Other, Some(Conclusion::LeaseEnd(end)));
+        let view = self.run.view();
+        if view.setup().node.lease {
+            for end in LeaseEnd::all(view).filter(|it| !before.ended_leases.contains(it.leader)) {
+                self.push(key_events, first, Kind::Other, Some(Conclusion::LeaseEnd(end)));
+            }
         }
-        if !was_at_rest && let Some(rest) = Rest::of(self.run.view()) {
+        if !before.is_at_rest
+            && let Some(rest) = Rest::of(view)
+        {
             self.push(key_events, first, Kind::Rest, Some(Conclusion::Rest(rest)));
         }
     }
@@ -86,15 +92,24 @@ impl FinishedStep<'_> {
         conclusion: Option<Conclusion>,
     ) {
         let Moment { branch, steps } = self.moment;
-        let (round, is_at_rest) = match key_events.newest_first().next() {
-            Some(previous) if previous.steps == steps => (previous.round, previous.is_at_rest),
-            _ => (self.round_after(key_events), Rest::of(self.run.view()).is_some()),
+        let (round, state) = match key_events.newest_first().next() {
+            Some(previous) if previous.steps == steps => (previous.round, previous.state),
+            // Keep the earlier states, or a rest and a lease's end would be reported in turn for ever.
+            Some(previous) if conclusion.is_some() => {
+                (self.round_after(key_events), self.state().union(previous.state))
+            }
+            _ => (self.round_after(key_events), self.state()),
         };
         let is_alarm = conclusion.is_none() && self.is_alarm(event);
         let conclusion = conclusion.map(Arc::new);
         let event = event.clone();
         key_events
-            .push(branch, KeyEvent { event, kind, conclusion, is_alarm, steps, is_at_rest, round });
+            .push(branch, KeyEvent { event, kind, conclusion, is_alarm, steps, state, round });
+    }
+
+    fn state(&self) -> StateAfter {
+        let view = self.run.view();
+        StateAfter { is_at_rest: Rest::of(view).is_some(), ended_leases: LeaseEnd::leaders(view) }
     }
 
     fn is_alarm(&self, event: &ClusterEvent) -> bool {

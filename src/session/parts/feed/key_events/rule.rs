@@ -13,11 +13,12 @@ use crate::session::parts::feed::branches::Branches;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss, Outcome, RequestId};
 use crate::sim::cluster::{NodeView, Step, looks_like_load};
-use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, SplitVote};
-use crate::sim::explain::facts::reads::{Confirmation, LeaseEnd};
+use crate::sim::explain::facts::conclusions::{Conclusion, Conflict, Rest, SplitVote};
+use crate::sim::explain::facts::reads::Confirmation;
 use crate::sim::explain::mentions::sender;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::play::Run;
+use std::mem::discriminant;
 
 /// The most key events that a decision looks back on.
 pub(in crate::session) const LOOK_BACK_MAX: usize = 1024;
@@ -99,7 +100,8 @@ impl Rule<'_> {
                 (Kind::Action, true)
             }
             Event::Campaign { .. } | Event::Precampaign { .. } => {
-                let is_futile = self.has_campaigned(server, |_| true) && self.is_cut_off(server);
+                let is_alike = |earlier| discriminant(&earlier) == discriminant(&decision);
+                let is_futile = self.has_campaigned(server, is_alike) && self.asks_in_vain(server);
                 (Kind::Election, !is_futile && !self.repeats_prevote(server, decision))
             }
             Event::VoteDenied { to, why: VoteDenial::AlreadyVoted { .. }, .. }
@@ -147,7 +149,8 @@ impl Rule<'_> {
                 let is_leaders = matches!(by, CommitCause::Counted { .. });
                 (
                     if is_leaders { Kind::Commit } else { Kind::Other },
-                    self.has_write(server, from.next(), to),
+                    self.has_write(server, from.next(), to)
+                        || (is_leaders && self.is_untold_first_commit(server, from)),
                 )
             }
             Event::Compacted { .. }
@@ -187,18 +190,6 @@ impl Rule<'_> {
         (!is_shown).then_some(confirmation)
     }
 
-    /// Returns a lease that has ended, unless a recent key event reports that for the same term. On slow links, a lease may
-    /// end after every round.
-    pub(super) fn new_lease_end(&self) -> Option<LeaseEnd> {
-        let view = self.run.view();
-        let is_new = |end: &LeaseEnd| {
-            let mut shown =
-                self.recent_with_conclusions().filter_map(|it| it.conclusion.as_deref());
-            !shown.any(|it| matches!(it, Conclusion::LeaseEnd(it) if it == end))
-        };
-        view.setup().node.lease.then(|| LeaseEnd::all(view).find(is_new))?
-    }
-
     /// Returns the split vote that the step with this count has completed.
     pub(super) fn new_split_vote(&self, steps: u64) -> Option<SplitVote> {
         let ends_vote_message = self.step_events.iter().any(|it| match it.fact {
@@ -214,7 +205,7 @@ impl Rule<'_> {
             self.has_campaigned(
                 candidate,
                 |it| matches!(it, Event::Campaign { term: its, .. } if its == term),
-            ) || !self.is_cut_off(candidate)
+            ) || !(self.has_campaigned(candidate, |_| true) || self.asks_in_vain(candidate))
         };
         let split_vote =
             SplitVote::of(self.run.view(), self.run.checker().last_won_term(), matters)?;
@@ -267,17 +258,36 @@ impl Rule<'_> {
         self.run.view().node(server)
     }
 
-    /// Whether a server cannot get the votes of a majority through the network.
-    fn is_cut_off(&self, server: NodeId) -> bool {
+    /// Whether a repeated campaign is no news: a leader still has a majority, too few votes can arrive, or there is no quorum.
+    fn asks_in_vain(&self, server: NodeId) -> bool {
         let Some(node) = self.node(server) else { return false };
         let network = self.run.view().network();
         let can_vote = |voter: &NodeId| {
-            *voter == server
-                || !(network.is_filtered(server, *voter, MessageKind::Vote)
-                    || network.is_filtered(*voter, server, MessageKind::VoteReply))
+            let is_filtered = network.is_filtered(server, *voter, MessageKind::Vote)
+                || network.is_filtered(*voter, server, MessageKind::VoteReply);
+            (*voter == server || !is_filtered) && self.node(*voter).is_some_and(NodeView::syncs)
         };
-        let reached = facts_of(self.run).reached(node);
-        !reached.of(reached.counted().iter().filter(can_vote).collect()).is_enough()
+        let facts = facts_of(self.run);
+        let reached = facts.reached(node);
+        facts.leader.is_some_and(|leader| facts.reach.has_majority(leader.id()))
+            || !reached.of(reached.counted().iter().filter(can_vote).collect()).is_enough()
+            || facts.has_no_quorum()
+    }
+
+    /// Whether a leader has just committed its first entry, and no conclusion will tell of that, because the cluster does
+    /// not newly come to rest. `from` is its commit index before.
+    fn is_untold_first_commit(&self, leader: NodeId, from: Index) -> bool {
+        let view = self.run.view();
+        let is_first = view.node(leader).is_some_and(|node| {
+            node.log().term_at(from).is_some_and(|term| term < node.hard_state().term)
+        });
+        let was_at_rest = || {
+            let mut before = self.earlier.newest_first();
+            before
+                .find(|it| it.event.id < self.step_events[0].id)
+                .is_some_and(|it| it.state.is_at_rest)
+        };
+        is_first && !view.is_replay() && (was_at_rest() || !Rest::is_coming(view, leader))
     }
 
     /// Whether a matching campaign or pre-vote of this server has been a key event since the last action or win.
@@ -311,7 +321,7 @@ impl Rule<'_> {
                 Fact::Node(Event::Campaign { term, .. } | Event::Precampaign { term, .. })
                     if earlier.node == Some(candidate) =>
                 {
-                    return term >= node.hard_state().term || !self.is_cut_off(candidate);
+                    return term >= node.hard_state().term || !self.asks_in_vain(candidate);
                 }
                 _ if earlier.node == vote.node
                     && earlier.fact.kind() == vote.fact.kind()

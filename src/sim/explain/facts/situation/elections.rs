@@ -8,7 +8,6 @@ use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::election::{grants_vote, is_about_to_ask, voters_to_ask_again};
 use crate::sim::explain::facts::topics::Topic;
-use crate::sim::explain::why::leading::{is_granted, would_reply};
 use std::cmp::Reverse;
 
 impl<'a> Majority<'a, '_> {
@@ -202,29 +201,8 @@ impl<'a> Majority<'a, '_> {
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
         let best =
             self.nodes().filter(|node| node.role() != Some(Role::Learner)).max_by_key(rank)?;
-        // A pre-vote can still fail: voters refuse it after a heartbeat, and a reply from a higher term cancels it.
-        // Without timers, a voter never forgets the last heartbeat. A slow disk can hold a reply back for too long.
-        let settings = &self.facts.view.setup().node;
-        let may_be_refused = settings.prevote
-            && (!are_timers_undisturbed
-                || settings.election_ticks.is_none()
-                || self.nodes().any(|node| node.saves_pending() > 0)
-                || best.hard_state().term < self.term());
-        let is_ready = !is_voting
-            && !may_be_refused
-            && !self.facts.may_time_out_first(best)
-            && self.would_get_majority(best);
-        let favourite = if is_ready { Some(best.id()) } else { None };
+        let favourite = (!is_voting && self.facts.would_win(best.id())).then(|| best.id());
         Some(Situation::NoLeader { favourite, are_timers_undisturbed })
-    }
-
-    /// Whether a majority would grant a server's request for a vote or a pre-vote now.
-    fn would_get_majority(&self, node: NodeView<'a>) -> bool {
-        let would_grant = |voter: &NodeView<'a>| {
-            voter.id() == node.id() || would_reply(*voter, node).as_ref().is_some_and(is_granted)
-        };
-        let supporters = self.nodes().filter(would_grant).map(NodeView::id).collect();
-        self.facts.reach.tally(node.id()).of(supporters).is_enough()
     }
 }
 

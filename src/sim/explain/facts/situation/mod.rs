@@ -60,7 +60,7 @@ pub(crate) enum Situation<'a> {
     /// A leader is cut off from the majority. `successor` is the majority's leader, if it has one. Otherwise
     /// `favourite` may name a server that the majority would elect.
     MinorityLeader { reached: Tally, successor: Option<NodeView<'a>>, favourite: Option<NodeId> },
-    /// There is neither a leader nor an election. `favourite` is a server that a majority would vote for if it asked now.
+    /// There is neither a leader nor an election. `favourite` is a server that would win if it asked now.
     NoLeader { favourite: Option<NodeId>, are_timers_undisturbed: bool },
     /// The majority has a leader, and the servers in `minority` are up but cannot reach it.
     MinorityCutOff { reached: Tally, minority: NodeSet },

@@ -1,0 +1,219 @@
+//! The forecasts of Now, of `w` and of the bars, each tried on a copy of the run or by the keys that it names.
+
+use super::super::super::state::Verdict;
+use super::super::coverage::Coverage;
+use super::super::pane_text::numbers;
+use super::super::truth::Truth;
+use super::super::{asking, clients, latency, now, predictions, repair, waiting};
+use super::runs::RandomRun;
+use super::{act, check_runs, pass};
+use crate::support::effort::short_or_long;
+use granary::cluster::action::{NodeAction, NodeSelector};
+use granary::cluster::{Action, ClusterEvent, ClusterView, Fact, NodeView};
+use granary::explain::why::WhyQuestion;
+use granary::ids::NodeId;
+use granary::node::Event;
+use granary::play::{Instruction, Run};
+use granary::session::Simulation;
+
+const REFUSAL: &str = "would refuse";
+const AGREEMENT: &str = "would agree";
+const CONNECTED: &str = "count in the top line";
+const SPLIT: &str = "For a split vote";
+const HEARS_FIRST: &str = "will hear";
+const SPLITS_BY_ITSELF: &str = "the vote will be split";
+const IN_FLIGHT: &str = "still in flight";
+const ELECTS: &str = "space lets the servers elect one";
+
+/// Whether a voter grants the request that a candidate sends now. `None` if that never reaches it.
+fn grants(view: ClusterView<'_>, candidate: NodeId, voter: NodeId) -> Option<bool> {
+    let mut copy = view.fork();
+    let elect = Action::Node(NodeSelector::These(vec![candidate]), NodeAction::Elect);
+    let mut events = act(&mut copy, &elect);
+    events.extend(pass(&mut copy, 250));
+    predictions::first_reply(&events, candidate, voter)
+}
+
+/// Judges each `if s1 asked now, s2 s3 would refuse`.
+fn check_replies(simulation: &Simulation, coverage: &mut Coverage) -> Verdict {
+    let view = simulation.view();
+    let questions = view
+        .nodes()
+        .flat_map(|it| [WhyQuestion::NotLeader, WhyQuestion::Refused].map(|ask| ask(it.id())));
+    for reason in questions.flat_map(|question| simulation.why(question).reasons) {
+        for (verb, is_granted) in [(REFUSAL, false), (AGREEMENT, true)] {
+            let Some((start, _)) = reason.text.split_once(verb) else { continue };
+            if !start.contains(" asked now, ") {
+                continue;
+            }
+            let servers = numbers(start);
+            for voter in &servers[1..] {
+                let reply = grants(view, NodeId(servers[0]), NodeId(*voter));
+                demand!(
+                    reply == Some(is_granted),
+                    "`{}`, but s{voter} says {reply:?}",
+                    reason.text
+                );
+                coverage.judged(verb);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// While a server leads, the top line counts the connected servers by its members.
+fn check_count(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
+    let shown = run.window.shown();
+    let top = shown.lines().next().expect("a top line");
+    let view = run.window.view();
+    let Some((start, _)) = top.split_once(" connected") else { return Ok(()) };
+    let Some((_, count)) = start.split_once(" leads term ") else { return Ok(()) };
+    let leader = view.leader().and_then(|id| view.node(id)).expect("it leads");
+    let is_current = view.nodes().all(|it| it.hard_state().term <= leader.hard_state().term);
+    if is_current && view.rules().all_hold() && !count.contains("stale") {
+        let members = leader.members();
+        let sets = members.joint.map_or(vec![members.voters], |it| vec![it.old, it.new]);
+        let totals: Vec<_> = numbers(count).into_iter().skip(2).step_by(2).collect();
+        let sizes: Vec<_> = sets.iter().map(|set| set.len() as u64).collect();
+        demand!(totals == sizes, "`{top}` does not count {sets:?}");
+        coverage.judged(CONNECTED);
+    }
+    Ok(())
+}
+
+#[test]
+fn every_forecast_of_now_and_of_the_answers_comes_true() {
+    let claims = ["Happens", "Quiet", "Arrives", "Prospects", "StepsDown", "RunsOut", "NO QUORUM"];
+    let latency = [latency::ROUND_TRIP, latency::CANNOT_WIN, latency::MAY_TIME_OUT];
+    let own = [REFUSAL, AGREEMENT, CONNECTED, now::NOW, clients::STUCK];
+    let kinds: Vec<_> = waiting::kinds().chain(claims).chain(latency).chain(own).collect();
+    check_runs(short_or_long(0..5, 0..48), &kinds, |run, coverage| {
+        // The second Raft follows single steps, which a `Simulation` does not expose.
+        let mut twin = Run::new(run.window.view().setup().clone());
+        let mut truth = Truth::new(twin.view());
+        for _ in 0..10 {
+            for statement in run.next_line().split("; ") {
+                let Ok(parsed) = run.window.app.simulation.parse(statement) else { continue };
+                let Instruction::Act { action, .. } = &parsed[0].what else { continue };
+                if twin.begin(&Instruction::act(action.clone())).is_ok() {
+                    run.run(statement);
+                    repair::finish(&mut twin, &mut truth)?;
+                }
+            }
+            if twin.view().trace_hash() != run.window.view().trace_hash() {
+                // An alarm has cut a statement short.
+                demand!(!run.is_safe(), "the twin has left the run");
+                break;
+            }
+            truth.look(&twin);
+            check_count(run, coverage)?;
+            let asks_all = run.below(6) == 0;
+            let simulation = &run.window.app.simulation;
+            check_replies(simulation, coverage)?;
+            for judge in [now::check, clients::check, waiting::check, latency::check] {
+                judge(simulation, &twin, &truth, coverage)?;
+            }
+            if asks_all {
+                asking::check_all_claims(simulation, &twin, &truth, coverage)?;
+            }
+        }
+        Ok(())
+    });
+}
+
+fn footer(run: &mut RandomRun) -> String {
+    run.window.app.ui.status.clear();
+    run.window.shown().lines().last().expect("a footer").to_owned()
+}
+
+fn highest_term(view: ClusterView<'_>) -> u64 {
+    view.nodes().map(|node| node.hard_state().term.0).max().expect("a server")
+}
+
+fn is_won(view: ClusterView<'_>, term: u64) -> bool {
+    let wins = |event: &ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { term: won, .. }) if won.0 == term);
+    pass(&mut view.fork(), 100).iter().any(wins)
+}
+
+/// Judges the footer's advice in a contested election, and follows it.
+fn check_footer(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
+    let mut text = footer(run);
+    let (view, said) = (run.window.view(), numbers(&text));
+    let term = highest_term(view);
+    if text.contains(HEARS_FIRST) {
+        let vote = pass(&mut view.fork(), 100).into_iter().find_map(|event| match event.fact {
+            Fact::Node(Event::VoteGranted { to, term: its, .. })
+                if event.node == Some(NodeId(said[0])) && its.0 == term =>
+            {
+                Some(to.0)
+            }
+            _ => None,
+        });
+        demand!(vote == Some(said[1]), "`{text}`, but it votes for {vote:?}");
+        coverage.judged(HEARS_FIRST);
+    }
+    if text.contains(IN_FLIGHT) {
+        let is_vote = |it: &&granary::transport::InFlight| {
+            it.envelope.to.0 == said[1]
+                && it.envelope.message.kind() == granary::transport::MessageKind::VoteReply
+        };
+        demand!(view.messages_in_flight().filter(is_vote).count() as u64 >= said[0], "`{text}`");
+        coverage.judged(IN_FLIGHT);
+    }
+    let Some(kind) = [SPLIT, SPLITS_BY_ITSELF].into_iter().find(|it| text.contains(it)) else {
+        return Ok(());
+    };
+    let promise = text.clone();
+    let steps = match text.split_once(" steps)") {
+        Some((start, _)) => *numbers(start).last().expect("a count"),
+        None => u64::from(kind == SPLIT),
+    };
+    for _ in 0..steps {
+        let advice = text.split_once(SPLIT).and_then(|(_, it)| it.split_once("press "));
+        let (_, keys) = advice.ok_or(format!("`{promise}` is followed by `{text}`"))?;
+        let keys = keys.split(['.', ':']).next().expect("keys").replace(" then ", " ");
+        run.press(&keys).keys("Esc");
+        text = footer(run);
+    }
+    demand!(!is_won(run.window.view(), term), "term {term} is won after `{promise}`");
+    coverage.judged(kind);
+    Ok(())
+}
+
+/// Judges the advice after a write that finds no leader.
+fn check_refused_write(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
+    if run.window.view().nodes().all(|node: NodeView<'_>| node.leader() != Some(node.id()))
+        && run.press("c Enter").status_line().contains(ELECTS)
+    {
+        let events = pass(&mut run.window.view().fork(), 400);
+        demand!(events.iter().any(waiting::is_win), "no leader is elected");
+        coverage.judged(ELECTS);
+    }
+    Ok(())
+}
+
+#[test]
+fn the_advice_in_the_bars_comes_true() {
+    let kinds = [SPLIT, HEARS_FIRST, SPLITS_BY_ITSELF, IN_FLIGHT, ELECTS];
+    check_runs(short_or_long(0..10, 0..60), &kinds, |run, coverage| {
+        for _ in 0..10 {
+            run.act();
+            // These contested elections meet whatever faults and members there are.
+            let size = run.window.view().node_count();
+            for _ in 0..run.below(4) {
+                let server = 1 + run.below(size);
+                run.run(&format!("elect s{server}"));
+            }
+            for _ in 0..2 {
+                if run.is_safe() {
+                    check_footer(run, coverage)?;
+                    run.run("tick");
+                }
+            }
+            if run.is_safe() {
+                check_refused_write(run, coverage)?;
+            }
+        }
+        Ok(())
+    });
+}
