@@ -29,6 +29,8 @@ fn the_first_answer_has_what_an_operator_must_type_or_know() {
         ("how do I change the password", "how to change the password"),
         ("redis-cli asks for a password", "REDISCLI_AUTH"),
         ("CLUSTERDOWN on a new cluster", "all its founders"),
+        ("lost folder", "members remove"),
+        ("stores differ", "hash of its store"),
         ("new-run refuses", "log or snapshot is damaged"),
         ("how do I move a real server", "keeps a copy"),
         ("deploy across three hosts", "granary/cluster"),
