@@ -121,6 +121,8 @@ fn a_server_sends_no_signed_call_to_another_user_at_a_peers_port() {
     }
     drop(listener);
     assert_eq!(cluster.wait_for_output(1, &warning).matches(&warning).count(), 1);
+    // A child that another test is just starting may still hold a copy of the listener.
+    wait_until("the port to close", || TcpStream::connect(cluster.address(2)).is_err());
     cluster.start_server(2);
     cluster.write_and_wait_until_applied();
 }
