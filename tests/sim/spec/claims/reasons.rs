@@ -5,9 +5,10 @@ use super::super::state::Verdict;
 use super::coverage::Coverage;
 use super::pane_text::numbers;
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::cluster::event::EventId;
-use granary::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
+use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Fact, NodeView};
 use granary::explain::explain;
 use granary::ids::{Index, NodeId};
 use granary::log::HardState;
@@ -167,11 +168,26 @@ fn why_text(window: &TestWindow, event: &ClusterEvent) -> Option<String> {
     (is_one_server && !is_series).then(|| format!("{} {}", words.what, words.reason()))
 }
 
+/// Presses `e`, and returns the cluster before its last step. After a request, it passes over idle traffic.
+fn press_step_key(window: &mut TestWindow) -> Cluster {
+    let mut cluster = window.view().fork();
+    let end = window.keys("e").view().last_event();
+    let mut guard = LoopGuard::for_steps("the window's moment");
+    loop {
+        guard.count();
+        let mut next = cluster.clone();
+        next.act(&Action::Step(1), &mut EventBuffer::default()).expect("it can step");
+        if next.view().last_event() >= end {
+            return cluster;
+        }
+        cluster = next;
+    }
+}
+
 /// Presses `e`, and judges what is said if that delivers a message.
 fn judge_step(window: &mut TestWindow, coverage: &mut Coverage) -> Verdict {
-    let cluster = window.view().fork();
+    let cluster = press_step_key(window);
     let cluster = cluster.view();
-    window.keys("e");
     let first = EventId(cluster.last_event().0 + 1);
     let events = window.app.simulation.history().events_from(first, 1000).unwrap_or_default();
     let Some(Fact::Delivered { number, .. }) = events.first().map(|event| &event.fact) else {
