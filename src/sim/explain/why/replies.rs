@@ -55,6 +55,8 @@ pub(super) fn replies_to(view: ClusterView<'_>, candidate: NodeView<'_>) -> Vec<
 /// Each voter's first decision on the request that a candidate sends if its timer runs out now.
 fn decisions_on_copy(view: ClusterView<'_>, candidate: NodeId) -> BTreeMap<NodeId, Event> {
     let mut request = None;
+    // Later pre-votes have the same kind and term.
+    let mut prevote_count = 0;
     let mut messages = Vec::new();
     let mut decisions = BTreeMap::new();
     wait_after(view, &Suggestion::elect(candidate), u64::MAX, |event, _| {
@@ -66,9 +68,12 @@ fn decisions_on_copy(view: ClusterView<'_>, candidate: NodeId) -> BTreeMap<NodeI
             // A pre-vote request has its sender's term, and asks about the next.
             (&Fact::Node(Event::Precampaign { term, .. }), _) if node == candidate => {
                 request.get_or_insert((MessageKind::PreVote, term.0 - 1));
+                prevote_count += 1;
             }
             (&Fact::Sent { number, brief, term, .. }, _)
-                if node == candidate && request == Some((brief.kind(), term.0)) =>
+                if node == candidate
+                    && prevote_count <= 1
+                    && request == Some((brief.kind(), term.0)) =>
             {
                 messages.push(number);
             }

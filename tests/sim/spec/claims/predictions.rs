@@ -233,8 +233,12 @@ pub fn first_reply(events: &[ClusterEvent], candidate: NodeId, voter: NodeId) ->
         Fact::Node(Event::Precampaign { term, .. }) => Some((MessageKind::PreVote, term.0 - 1)),
         _ => None,
     })?;
+    // Later pre-votes have the same kind and term.
+    let is_prevote = |fact: &Fact| matches!(fact, Fact::Node(Event::Precampaign { .. }));
+    let second_prevote = own_facts().enumerate().filter(|(_, fact)| is_prevote(fact)).nth(1);
+    let end = second_prevote.map_or(usize::MAX, |(position, _)| position);
     let is_request = |message| {
-        own_facts().any(|fact| {
+        own_facts().take(end).any(|fact| {
             matches!(*fact, Fact::Sent { number, brief, term, .. } if number == message && (brief.kind(), term.0) == request)
         })
     };
