@@ -36,6 +36,12 @@ fn the_verdict_and_the_frame_are_those_of_the_built_in_play() {
 }
 
 #[test]
+fn figure_16_is_the_built_in_measurement_beside_a_file_of_that_name() {
+    let ran = run_in(&Folder::with(&[("figure-16.play", OWN)]), &["figure-16", "--ascii"]);
+    assert!(ran.code == 0 && ran.err.contains("write figure-16.play"), "{}", ran.err);
+}
+
+#[test]
 fn every_command_mentions_the_file_once() {
     let lines: [&[&str]; 9] = [
         &["run", "--json", "2"],

@@ -52,13 +52,15 @@ impl Facts<'_> {
     /// The statement that ends a server's first fault; `None` if it has none, or should stay out of the cluster.
     pub(crate) fn remedy_for(&self, node: NodeView<'_>) -> Option<Suggestion> {
         let id = node.id();
-        let is_wiped = node.has_lost_disk() && node.hard_state() == HardState::default();
         let on_node = |action| Action::Node(NodeSelector::These(vec![id]), action);
         let (statement, action) = match node.role() {
             _ if self.is_removed(id) || self.has_discarded_addition(node) => return None,
             // A server with a damaged disk cannot start.
             None if node.damage().is_some() => return None,
-            None if is_wiped && !self.needs_wiped_servers() => return None,
+            // Without its votes and entries, it could give a majority to a leader that lacks committed ones.
+            None if node.has_lost_disk() && node.hard_state() == HardState::default() => {
+                return None;
+            }
             None => (format!("restart {id}"), NodeAction::Restart),
             _ if node.is_paused() => (format!("resume {id}"), NodeAction::Resume),
             _ if !node.syncs() => (format!("sync {id} on"), NodeAction::Sync(true)),
@@ -68,13 +70,6 @@ impl Facts<'_> {
             _ => return None,
         };
         Some(Suggestion::new(statement, on_node(action)))
-    }
-
-    /// A server without its votes and entries could help to elect a leader that lacks committed ones. So it is advised only
-    /// if there is no quorum, and the latest term's leader is there to refill it.
-    fn needs_wiped_servers(&self) -> bool {
-        let latest_term = self.view.nodes().map(|node| node.hard_state().term).max();
-        self.has_no_quorum() && self.leader.map(|it| it.hard_state().term) == latest_term
     }
 
     /// Whether a copy is better off after a statement. A leader that lasts counts first, and then the number of faults.

@@ -69,11 +69,14 @@ fn without_a_quorum_now_offers_what_brings_it_back() {
 }
 
 #[test]
-fn a_wiped_server_is_offered_only_to_a_leader_that_needs_it() {
-    let mut window = window("cluster 3", "elect s1; settle; wipe s2 s3; tick 40");
-    window.sees("] restart s2").keys("2 r").line("tick 9; submit x=1; tick 9").sees("checks ok");
-    assert_eq!(window.view().nodes().map(|node| node.commit_index().0).max(), Some(2));
-    self::window("cluster 3", "elect s1; settle; wipe s1 s2; tick 40").misses("] restart");
+fn a_wiped_server_is_not_offered_even_to_restore_a_quorum() {
+    let later_term = "isolate s1; elect s2; settle; submit s2 set harbour Bergen; tick 5";
+    let line = format!("elect s1; settle; {later_term}; wipe s2 s3; heal; tick 3");
+    let mut window = window("cluster 3", &line);
+    window.sees("NO QUORUM").misses("] restart");
+    // No disk shows any more that s1 was deposed.
+    window.line("restart s2; tick 9; submit s1 set ferry late; tick 9");
+    assert!(!window.app.simulation.violations().is_empty());
 }
 
 #[test]
