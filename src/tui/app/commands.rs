@@ -25,7 +25,7 @@ use crate::tui::features::{
     time_travel,
 };
 use crate::tui::state::{App, LoopRequest, PromptKind};
-use crate::tui::view_model::{KeyRefusal, KeyResult, words};
+use crate::tui::view_model::{KeyRefusal, KeyResult, request_status};
 
 impl App {
     pub(crate) fn run_command(&mut self, command: Command) -> Result<(), String> {
@@ -159,7 +159,7 @@ impl App {
         let is_answer = is_answer(request.id);
         // If the request would not be answered by letting time pass, its status explains why.
         if request.outcome.is_some() || wait_for(self.simulation.view(), is_answer).is_err() {
-            return words::request_status(&self.view(), request).content.into_owned();
+            return request_status::of(&self.view(), request).content.into_owned();
         }
         let pending =
             if self.ui.clock.resumes_after_menu() { "under way" } else { "space lets time pass" };

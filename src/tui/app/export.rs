@@ -2,20 +2,27 @@
 
 use super::recording::{cast, frames_so_far, picture};
 use super::slides;
+use crate::session::given_state;
 use crate::session::simulation::RunAhead;
-use crate::tui::cluster_panes::logs::slide::slide;
+use crate::tui::cluster_panes::logs::slide;
 use crate::tui::parsers::file_name::{
     LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, RECORDING_EXTENSION,
 };
 use crate::tui::state::App;
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
+use crate::tui::view_model::picture::of_given_logs;
 
 impl App {
     /// Draws the logs of this moment as an SVG picture for a slide.
     pub(crate) fn into_slide(mut self, palette: Palette) -> String {
         self.preferences.theme.palette = palette;
-        slide(&self.view()).to_svg(DefaultColors::of(palette))
+        let view = self.view();
+        let picture = match given_state::own_logs(&self.simulation) {
+            Some(logs) => of_given_logs(logs),
+            None => view.picture(slide::SCOPE),
+        };
+        slide::of(&picture, view.shortener()).to_svg(DefaultColors::of(palette))
     }
 
     /// A copy of the window to draw a file from.

@@ -1,12 +1,12 @@
 //! A server's role as a symbol and a label, and the columns of the Servers pane that show its role, votes and election
 //! timer.
 
-use crate::raft::ids::{Index, NodeId};
-use crate::raft::log::HardState;
-use crate::raft::node::{Role, Tally};
+use crate::raft::ids::Index;
+use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::facts::reach::Direction;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::picture::{Condition, CutOff, Direction, Status, TimerState};
+use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::sheet::{fractions, meter};
 use crate::tui::view_model::{ServerStatus, View};
 use ratatui::style::Style;
@@ -20,35 +20,38 @@ const VOTES_WIDTH: u16 = 3;
 const METER_VOTERS_MAX: usize = 5;
 
 pub(crate) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
-    let signs = view.theme.signs;
-    let (symbol, label) = match view.server_status(node) {
-        ServerStatus::Leader => match view.facts.transfer(node) {
-            Some((to, ..)) => return (signs.leader, format!("LEADER to {to}")),
-            None => (signs.leader, "LEADER"),
-        },
-        ServerStatus::Stale => (signs.stale, "stale leader"),
-        ServerStatus::Alone(_) => {
-            let direction = view.facts.reach.direction(node.id());
-            return (signs.stale, label_without_majority(view.facts.reached(node), direction));
-        }
-        ServerStatus::Candidate => (signs.candidate, "CANDIDATE"),
-        ServerStatus::PreCandidate => (signs.timeout, "PRECANDIDATE"),
-        ServerStatus::Follower => (signs.follower, "follower"),
-        ServerStatus::Learner => (signs.outside, "learner"),
-        ServerStatus::Removed => (signs.outside, "removed"),
-        ServerStatus::New if node.has_lost_disk() => (signs.outside, "wiped"),
-        ServerStatus::New if view.is_not_added(node) => (signs.outside, "not added"),
-        ServerStatus::New => (signs.outside, "new"),
-        ServerStatus::Paused => (signs.held, view.cluster.paused_word()),
-        ServerStatus::Down => (signs.down, "DOWN"),
-        ServerStatus::Damaged => (signs.down, "DISK DAMAGED"),
+    of_status(view.status(node), view.theme)
+}
+
+/// The symbol and the label for a status.
+pub(super) fn of_status(status: Status, theme: &Theme) -> (char, String) {
+    let signs = theme.signs;
+    if let Some(cut_off) = status.cut_off.filter(|_| status.condition != Some(Condition::Stale)) {
+        return (signs.stale, label_without_majority(cut_off));
+    }
+    let (symbol, label) = match (status.condition, status.role) {
+        (Some(Condition::Transferring(to)), _) => return (signs.leader, format!("LEADER to {to}")),
+        (Some(Condition::Stale), _) => (signs.stale, "stale leader"),
+        (Some(Condition::Removed), _) => (signs.outside, "removed"),
+        (Some(Condition::Wiped), _) => (signs.outside, "wiped"),
+        (Some(Condition::NotAdded), _) => (signs.outside, "not added"),
+        (Some(Condition::New), _) => (signs.outside, "new"),
+        (Some(Condition::Paused), _) => (signs.held, "paused"),
+        (Some(Condition::Silent), _) => (signs.held, "silent"),
+        (Some(Condition::Damaged), _) => (signs.down, "DISK DAMAGED"),
+        (Some(Condition::Down), _) | (None, None) => (signs.down, "DOWN"),
+        (None, Some(Role::Leader)) => (signs.leader, "LEADER"),
+        (None, Some(Role::Candidate)) => (signs.candidate, "CANDIDATE"),
+        (None, Some(Role::PreCandidate)) => (signs.timeout, "PRECANDIDATE"),
+        (None, Some(Role::Follower)) => (signs.follower, "follower"),
+        (None, Some(Role::Learner)) => (signs.outside, "learner"),
     };
     (symbol, label.to_owned())
 }
 
 /// The label of a leader that reaches no majority in both directions. A server that gets its messages follows it even
 /// if the replies are lost, so `minority` is true only of the outgoing direction.
-pub(super) fn label_without_majority(reached: Tally, direction: Direction) -> String {
+pub(super) fn label_without_majority(CutOff { reached, direction }: CutOff) -> String {
     match direction {
         // Both counts would not fit in the role column, and one set may have its majority.
         _ if reached.is_joint() => "no majority".to_owned(),
@@ -99,7 +102,7 @@ pub(super) fn draw_role(
     } else if has_vote_column {
         None
     } else {
-        shown_vote(view, node).map(|vote| format!("{}{vote}", view.theme.signs.next))
+        view.open_vote(node).map(|vote| format!("{}{vote}", view.theme.signs.next))
     };
     let width = end_column.saturating_sub(pen.column());
     // The votes are aligned in one column, so that they can be counted at a glance.
@@ -111,21 +114,6 @@ pub(super) fn draw_role(
     } else {
         pen.left(&label, LABEL_WIDTH.max(columns(&label)).min(width), label_style);
     }
-}
-
-/// Returns the vote to show in a server's row. It is shown until the server knows the term's leader and no candidate of
-/// that term is left. The vote of a candidate or a leader is omitted, because it is always for itself.
-pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> {
-    if matches!(node.role(), Some(Role::Candidate | Role::Leader)) {
-        return None;
-    }
-    let HardState { term, vote } = node.hard_state();
-    let is_candidate = |other: NodeView<'_>| {
-        other.role() == Some(Role::Candidate) && other.hard_state().term == term
-    };
-    let is_election_open =
-        (node.is_up() && node.leader().is_none()) || view.seen_nodes().any(is_candidate);
-    if is_election_open { vote } else { None }
 }
 
 pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
@@ -168,7 +156,12 @@ pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>)
     if view.is_out_unawares(node) {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
     } else if let Some(timer) = view.timers().timer(node.id()) {
-        pen.number(timer.ticks_left, TIMER_WIDTH - 1, timer.number_style(theme));
+        let style = match timer.state {
+            TimerState::Running => theme.label(),
+            TimerState::First => theme.loud().bold(),
+            TimerState::Stopped => theme.faint(),
+        };
+        pen.number(timer.ticks_left, TIMER_WIDTH - 1, style);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
 use super::reading_column;
-use crate::tui::cluster_panes::{logs, members, now};
+use crate::tui::cluster_panes::{members, now};
 use crate::tui::state::layout::{self, Band, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
@@ -38,8 +38,7 @@ impl View<'_> {
             zoom: if is_zoomed { Some(self.ui.selection.focused_pane()) } else { None },
             stores: self.ui.display.shows_stores(),
             diagram: self.diagram(),
-            has_request: self.frame.log_space().has_requests
-                || !logs::clients::visible_requests(self).is_empty(),
+            has_request: self.frame.log_space().has_requests || !self.recent_requests().is_empty(),
             reading_kind: self.reading_kind(),
             band: self.band(),
         };

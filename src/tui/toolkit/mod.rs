@@ -2,7 +2,7 @@
 //!
 //! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`], [`ring`],
 //! [`walls`], [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
-//! output.
+//! output. A [`picture`] says what there is to see of a cluster.
 
 pub(crate) mod colors;
 pub(crate) mod deck;
@@ -15,6 +15,7 @@ pub mod line_editor;
 pub(crate) mod logo;
 pub mod pace;
 pub mod pen;
+pub mod picture;
 pub mod print;
 pub(crate) mod ring;
 pub mod scroll;

@@ -3,6 +3,7 @@
 //! Begin with [`View`], from which a frame is drawn, and [`PaneRow`], which defines a pane. The tables of panes and
 //! keys are defined in higher modules: reach them through `view.row(pane)` and `view.keymap`.
 //!
+//! - [`picture`] builds what there is to see of the cluster, as a plain value.
 //! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`layer`] is an entry in the stack that decides who gets an input.
@@ -17,27 +18,22 @@
 //! `sim/explain/wording/situation.rs`, and a check that it is true in `tests/sim/spec/claims/now.rs`. An event is put
 //! into words by [`crate::sim::explain::wording`].
 
-mod comparison;
-pub(crate) mod deletions;
 mod disclosure;
 pub mod keymap;
 mod layer;
-pub(crate) mod lease;
-pub(crate) mod log_check;
 pub(crate) mod measures;
 pub(crate) mod member_change;
 pub(crate) mod message_list;
 mod milestone;
 mod pane_row;
+pub mod picture;
 pub(crate) mod play_titles;
 pub(crate) mod prose;
 mod repair_pair;
 mod retries;
 pub(crate) mod sheet;
-mod status;
 pub mod store_keys;
 pub(crate) mod subject;
-pub(crate) mod timers;
 mod view;
 pub mod window_verbs;
 mod wording;
@@ -47,7 +43,7 @@ pub(crate) use layer::{Flow, InputResult, LAYER_DEFAULTS, Layer};
 pub(crate) use pane_row::PANE_DEFAULTS;
 pub use pane_row::PaneRow;
 pub(crate) use pane_row::{Target, newest_or};
-pub(crate) use status::ServerStatus;
+pub(crate) use picture::status::ServerStatus;
 pub use view::View;
 pub(crate) use wording::words;
-pub(crate) use wording::{latency, rpc_lines, shorten, web_page};
+pub(crate) use wording::{latency, request_status, rpc_lines, shorten, web_page};

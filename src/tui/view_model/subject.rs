@@ -1,6 +1,6 @@
 //! Decides the subject of a frame, so that the panes never show different messages.
 //!
-//! The Network pane draws the subject as a line, the Logs pane marks its [`super::comparison`], and the Why pane selects
+//! The Network pane draws the subject as a line, the Logs pane marks its [comparison](View::comparison), and the Why pane selects
 //! its event.
 
 use super::View;

@@ -3,13 +3,13 @@
 //! It is built for each frame, and has the queries that several panes share. Its facts about the cluster come from
 //! [`crate::sim::explain`].
 
-use super::comparison::Comparison;
 use super::disclosure::Disclosure;
 use super::keymap::Keymap;
-use super::log_check::LogChecks;
+use super::picture::deletions;
+use super::picture::log_check::LogChecks;
+use super::picture::timers::TimerRace;
 use super::subject::{FrameSubject, PageSubject};
-use super::timers::TimerRace;
-use super::{Layer, PaneRow, deletions, prose, shorten};
+use super::{Layer, PaneRow, prose, shorten};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
@@ -32,6 +32,7 @@ use crate::tui::state::glide::Glide;
 use crate::tui::state::preferences::Preferences;
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{App, DiagramChoice, Frame, Mode, Pane, RunStack, Screen, Ui};
+use crate::tui::toolkit::picture::Comparison;
 use crate::tui::toolkit::theme::Theme;
 use std::cell::OnceCell;
 

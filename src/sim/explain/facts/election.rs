@@ -95,7 +95,7 @@ pub(crate) fn votes_in_flight(election: Election<'_>, candidate: NodeView<'_>) -
     voters.difference(candidate.votes())
 }
 
-pub(in crate::sim::explain) fn grants_vote(message: &Message) -> bool {
+pub(crate) fn grants_vote(message: &Message) -> bool {
     matches!(message, Message::RequestVoteReply(reply) if reply.granted)
 }
 

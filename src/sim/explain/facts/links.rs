@@ -7,8 +7,8 @@ use crate::sim::cluster::action::{Link, MessageFilter};
 use crate::sim::cluster::{ClusterView, NodeView};
 
 /// What stops every new message in one direction of a link. Each is named after the statement that causes it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum LinkFault {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LinkFault {
     Cut,
     Lose,
     Hold,

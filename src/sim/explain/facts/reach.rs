@@ -54,8 +54,9 @@ pub enum Obstacle {
 }
 
 /// How to say a count of the voters that a server reaches in both directions, so that it is true after a one-way fault.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Direction {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+pub enum Direction {
     /// The server's messages get to exactly these voters.
     Outgoing,
     /// Its messages get to more voters, but it hears exactly these.

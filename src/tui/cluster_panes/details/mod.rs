@@ -21,7 +21,7 @@ use crate::tui::feed::step_words::StepWords;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::store_keys::{Exclusion, Keys};
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, shorten, words};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, request_status, shorten, words};
 
 /// The details overlay: the answers to a question, or else the details of the focused pane's selection.
 pub(crate) const DETAILS: PaneRow =
@@ -95,7 +95,7 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
 fn add_client_request(view: &View<'_>, entry: LogPosition, sheet: &mut Sheet) {
     let mut records = view.simulation.requests().iter();
     if let Some(record) = records.find(|record| record.entry == Some(entry)) {
-        let outcome = words::request_status(view, record).content;
+        let outcome = request_status::of(view, record).content;
         sheet.group("the client that asked");
         sheet.fact_with(record.id.to_string(), words::request(view, &record.what), outcome);
     }

@@ -1,16 +1,15 @@
 //! Client line below the servers: pending requests, and the one that was just answered.
 
+use crate::raft::text::TEXT_CHARS_MAX;
 use crate::session::RequestRecord;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Outcome, RequestId};
-use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::view_model::{View, words};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::view_model::{View, request_status, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
 
-/// How many ticks an answer stays visible: three seconds at the default speed.
-const ANSWER_TICKS: u64 = 12;
 /// Columns reserved for a request, however long its answer is.
 const REQUEST_WIDTH_MIN: u16 = 12;
 /// The columns between two requests.
@@ -37,52 +36,11 @@ struct Fitted<'a> {
     undrawn_count: usize,
 }
 
-/// The requests to show, most important first: the one that changed last, then the one that has waited longest.
-pub(crate) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
-    let requests = view.simulation.requests();
-    let mut pending =
-        requests.iter().filter(|record| record.outcome.is_none() && is_visible(view, record));
-    let newest = pending.next_back();
-    let oldest = pending.next();
-    let order = match requests.last_answer() {
-        Some((answered, has_newer_request))
-            if is_visible(view, answered) && is_recently_answered(view, answered) =>
-        {
-            // On slow links, a load always has a write pending, which would hide how long its writes take.
-            let has_slow_load =
-                view.cluster.load().is_some() && view.cluster.network().has_latency();
-            if has_newer_request && !has_slow_load {
-                [newest, oldest, Some(answered)]
-            } else {
-                [Some(answered), oldest, newest]
-            }
-        }
-        // The last change was an answer that is not shown.
-        Some((_, has_newer_request)) if !has_newer_request => [oldest, newest, None],
-        _ => [newest, oldest, None],
-    };
-    order.into_iter().flatten().collect()
-}
-
-/// A single server does not know about requests to other servers.
-fn is_visible(view: &View<'_>, record: &RequestRecord) -> bool {
-    view.shows().viewpoint.is_none() || record.node.is_some_and(|node| view.sees(node))
-}
-
-fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
-    let Some((_, answer_tick)) = &record.outcome else { return false };
-    answer_tick.0 + ANSWER_TICKS > view.cluster.now().0
-        || view.retry_on_offer().is_some_and(|it| it.id == record.id)
-}
-
 /// Draws the client line. It omits the requests in `listed`, which the Clients list already shows.
 pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    let mut records = visible_requests(view);
+    let mut records = view.shown_requests();
     records.retain(|record| !listed.contains(&record.id));
-    if !view.shows().answered_requests {
-        records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
-    }
     if records.is_empty() {
         return;
     }
@@ -151,10 +109,8 @@ fn status(
     brevity: Brevity,
     is_first: bool,
 ) -> Span<'static> {
-    if record.outcome.is_none() && !view.shows().explanations {
-        return Span::styled("waits", view.theme.loud().bold());
-    }
-    let status = words::request_status(view, record);
+    let state = view.shown_request_state(record);
+    let status = request_status::of_state(view, record, state, cells(TEXT_CHARS_MAX));
     let omits_reason = brevity >= if is_first { Brevity::NoReason } else { Brevity::OneReason };
     match (&record.outcome, status.content.split_once(':')) {
         (Some((Outcome::Ok, _)), _) if brevity >= Brevity::NoDuration => {

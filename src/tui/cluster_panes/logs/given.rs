@@ -15,6 +15,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::exam::{Answers, Logs, Outage};
 use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::picture::{Count, CutOff};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::{ServerStatus, Target, View};
 use crate::tui::widgets::log_editor::{Canvas, LogEditor};
@@ -248,8 +249,8 @@ fn given_role(logs: &Logs, server: NodeId, rules: Rules, theme: &Theme) -> Optio
         None if logs.role(server) == Role::Candidate => (signs.candidate, "candidate"),
         None if logs.is_stale_leader(server, rules) => (signs.stale, "stale leader"),
         None if !reached.is_enough() => {
-            let label = role::label_without_majority(reached, logs.direction(server));
-            return Some((signs.stale, label));
+            let cut_off = CutOff { reached: Count::of(reached), direction: logs.direction(server) };
+            return Some((signs.stale, role::label_without_majority(cut_off)));
         }
         None => (signs.leader, "leader"),
     };

@@ -1,11 +1,11 @@
 //! Draws the titles of the Servers, Logs and Store panes, and the caption about an entry, a consistency check or a
 //! deletion.
 
+use super::deleted;
 use super::entry_text::cell_text;
 use super::grid::Form;
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
-use super::{clients, deleted};
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::Payload;
 use crate::sim::cluster::NodeView;
@@ -168,7 +168,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         .collect();
     if needs_label && !others.is_empty() {
         let mut line = padded(deleted::caption(view, &others, width), theme.lost().bold())?;
-        if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(width)))
+        if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(theme, width)))
             && columns(&check) + cells(line.width()) <= width
         {
             line.spans.insert(0, Span::styled(check, theme.loud()));
@@ -176,7 +176,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         return Some(line);
     }
     match checks {
-        Some(checks) => padded(checks.caption(width), theme.loud()),
+        Some(checks) => padded(checks.caption(theme, width), theme.loud()),
         None => padded(hidden_command_caption(view, table, width)?, theme.loud()),
     }
 }
@@ -194,7 +194,7 @@ fn hidden_command_caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Opt
     }
     let conflicts =
         view.seen_nodes().filter_map(|node| Some((node, view.facts.first_conflict(node)?)));
-    let requests = clients::visible_requests(view);
+    let requests = view.recent_requests();
     let is_in_client_line = requests.first().is_some_and(|it| it.id == view.cluster.last_request());
     let longest = view.seen_nodes().max_by_key(|node| node.log().last_index());
     let newest = view.facts.leader.into_iter().chain(longest).filter(|_| !is_in_client_line);

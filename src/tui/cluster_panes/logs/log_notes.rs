@@ -173,14 +173,16 @@ impl LogNotes {
         }
         // The repair scene draws its verdict between the two logs.
         if let Some(comparison) = view.comparison().filter(|_| style.kind != TableKind::Repair) {
-            for verdict in comparison.verdicts(style.servers == ServerColumns::Variables) {
+            for verdict in
+                comparison.verdicts(view.theme, style.servers == ServerColumns::Variables)
+            {
                 let server = verdict.follower;
                 // A pending note names matchIndex, so it must not point at prevLogIndex.
                 let entry = comparison.marked_index(server).filter(|_| !verdict.is_pending);
                 wanted.push(Note {
                     server,
                     kind: NoteKind::Verdict,
-                    wordings: verdict.wordings.clone(),
+                    wordings: verdict.wordings,
                     style: verdict.style,
                     entry,
                 });

@@ -165,7 +165,7 @@ fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
     };
     is_entry_selected
         || ((WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
-            && clients::visible_requests(view).iter().all(can_be_hidden))
+            && view.recent_requests().iter().all(can_be_hidden))
 }
 
 /// Draws the panes with their titles into `area`, and the line below them if there is one.

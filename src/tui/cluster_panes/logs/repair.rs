@@ -21,7 +21,7 @@ use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
-use crate::tui::view_model::log_check::next_index_move;
+use crate::tui::view_model::picture::log_check::next_index_move;
 use crate::tui::view_model::subject::FrameSubject;
 use crate::tui::view_model::words::first_that_fits;
 use ratatui::buffer::Buffer;
@@ -189,7 +189,8 @@ fn draw_append(
 fn draw_verdict(view: &View<'_>, grid: &Grid, line: Rect, buffer: &mut Buffer) {
     let Some(comparison) = view.comparison() else { return };
     let has_match_column = false;
-    let Some(verdict) = comparison.verdicts(has_match_column).next() else { return };
+    let verdicts = comparison.verdicts(view.theme, has_match_column);
+    let Some(verdict) = verdicts.first() else { return };
     let Some((sign, wordings)) = &verdict.at_column else { return };
     // Index 0 has no column.
     let x = grid.column(comparison.index).map_or(0, |column| column.x + 1);

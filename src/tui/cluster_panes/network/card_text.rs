@@ -74,7 +74,7 @@ pub(super) fn mixes_terms(view: &View<'_>) -> bool {
 /// Returns a server's vote if its election is still current. A vote for a server that is now a candidate in another
 /// term is omitted, because it would seem to count in that term.
 fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
-    let vote = role::shown_vote(view, voter)?;
+    let vote = view.open_vote(voter)?;
     // A single server does not know what has become of the election.
     if view.shows().viewpoint.is_some() {
         return Some(vote);
@@ -113,7 +113,9 @@ fn tally_wordings(view: &View<'_>, candidate: NodeView<'_>) -> Vec<String> {
         let meter: String = (0..length).map(sign).collect();
         wordings.extend([format!("{meter} {count}"), count, meter]);
     } else {
-        wordings.extend(explains.then(|| view.votes(candidate)));
+        wordings.extend(
+            explains.then(|| words::votes(view.collected_votes(candidate), candidate.role())),
+        );
         wordings.push(count);
     }
     // A bare number would look like a timer.

@@ -20,11 +20,11 @@ use crate::sim::cluster::NodeView;
 use crate::tui::cluster_panes::role;
 use crate::tui::state::Scene;
 use crate::tui::toolkit::pen::{Pen, columns, digits, wipe};
+use crate::tui::toolkit::picture::{Timer, TimerState};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::seats::CARD_GAP_WIDTH;
 use crate::tui::toolkit::theme::Theme;
-use crate::tui::view_model::lease::LeaseBar;
-use crate::tui::view_model::timers::{Timer, TimerState};
+use crate::tui::view_model::picture::timers::lease;
 use crate::tui::view_model::{ServerStatus, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
@@ -254,7 +254,7 @@ impl<'v, 'a> Card<'v, 'a> {
                     }
                 }
                 self.draw_timer(timer, &[], &mut pen);
-            } else if let Some(lease) = LeaseBar::of(self.node).filter(|_| row == last_row) {
+            } else if let Some(lease) = lease(self.node).filter(|_| row == last_row) {
                 self.draw_lease(lease, &mut pen);
             } else if let Some((wordings, style)) = lines.next() {
                 pen.text(&words::first_that_fits(wordings, pen.room()), style);
@@ -309,7 +309,7 @@ impl<'v, 'a> Card<'v, 'a> {
     /// Whether the term gets its own row: on the largest card, or if there is no bar.
     fn has_term_row(&self) -> bool {
         let has_bar =
-            self.view.timers().timer(self.node.id()).is_some() || LeaseBar::of(self.node).is_some();
+            self.view.timers().timer(self.node.id()).is_some() || lease(self.node).is_some();
         self.area.height > 4 || !has_bar
     }
 
@@ -391,11 +391,9 @@ impl<'v, 'a> Card<'v, 'a> {
             TimerState::First => (theme.loud().bold(), theme.loud().bold()),
             TimerState::Stopped => (theme.faint(), theme.label()),
         };
-        let scale = self.view.timers().scale();
-        let field_width = (digits(scale).min(TICKS_WIDTH_MAX) + 1).max(FIELD_WIDTH);
+        let field_width = (digits(timer.scale).min(TICKS_WIDTH_MAX) + 1).max(FIELD_WIDTH);
         let length = pen.room().saturating_sub(field_width + self.right_margin());
-        let filled =
-            |elapsed, steps| timer.state.filled_steps(timer.ticks_left, scale, elapsed, steps);
+        let filled = |elapsed, steps| filled_steps(timer, elapsed, steps);
         self.draw_bar(length, filled, bar_style, pen);
         let width = field_width.min(pen.room());
         if let Some(text) = replacements.iter().find(|text| (1..=width).contains(&columns(text))) {
@@ -411,8 +409,8 @@ impl<'v, 'a> Card<'v, 'a> {
     }
 
     /// Draws `lease ━━━─ 5`, or `no lease`. The bar has a scale of its own, because a lease is much shorter than a timer.
-    fn draw_lease(&self, lease: LeaseBar, pen: &mut Pen<'_>) {
-        let LeaseBar { ticks_left, length: scale, state } = lease;
+    fn draw_lease(&self, lease: Timer, pen: &mut Pen<'_>) {
+        let Timer { ticks_left, scale, .. } = lease;
         if ticks_left == 0 {
             let wordings = ["no lease".to_owned(), "none".to_owned()];
             pen.text(&words::first_that_fits(wordings, pen.room()), self.body_style);
@@ -426,7 +424,7 @@ impl<'v, 'a> Card<'v, 'a> {
         let label = if room > LEASE_WIDTH_MIN + after_bar { "lease " } else { "lease" };
         pen.text(label, self.body_style);
         let length = pen.room().saturating_sub(if has_number { after_bar } else { 0 });
-        let filled = |elapsed, steps| state.filled_steps(ticks_left, scale, elapsed, steps);
+        let filled = |elapsed, steps| filled_steps(lease, elapsed, steps);
         self.draw_bar(length, filled, self.body_style, pen);
         if has_number {
             pen.symbol(' ', self.body_style).number(
@@ -454,4 +452,14 @@ impl<'v, 'a> Card<'v, 'a> {
         pen.repeat(whole, halves / 2, bar_style).repeat(half, halves % 2, bar_style);
         pen.repeat(empty, length - halves.div_ceil(2), track_style);
     }
+}
+
+/// How many of a bar's `steps` are filled, when the fraction `elapsed` of the next tick has passed. A time that has not run
+/// out fills at least one step.
+#[expect(clippy::cast_precision_loss, reason = "it is a length on the screen")]
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most `steps`")]
+fn filled_steps(timer: Timer, elapsed: f64, steps: u16) -> u16 {
+    let passed = if timer.state == TimerState::Stopped { 0.0 } else { elapsed };
+    let share = (timer.ticks_left as f64 - passed) / timer.scale as f64;
+    ((share * f64::from(steps)).ceil() as u16).max(1).min(steps)
 }

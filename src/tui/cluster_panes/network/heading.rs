@@ -1,7 +1,7 @@
 //! The heading of the Network pane: which links are faulty and, while the clock is paused, how many messages the ring
 //! shows.
 
-use super::message_signs::{is_dot, is_routine};
+use super::message_signs::is_dot;
 use super::regions::Regions;
 use crate::raft::transport::InFlight;
 use crate::sim::explain::facts::links::{LinkFault, as_one_way, faults_of_one_kind};
@@ -56,7 +56,7 @@ fn counting(view: &View<'_>, count: impl FnOnce() -> usize) -> Heading {
 fn has_only_heartbeats(view: &View<'_>) -> bool {
     view.shows().viewpoint.is_none()
         && view.cluster.flight_count() <= CLASSIFIED_MAX
-        && view.cluster.messages_in_flight().all(|flight| is_routine(view, flight))
+        && view.cluster.messages_in_flight().all(|flight| view.is_routine(flight))
 }
 
 /// How many messages in flight the signs on the ring stand for. Beside the list of messages, that is all of them.

@@ -59,32 +59,9 @@ pub(crate) enum SignLook {
     Selected,
 }
 
-/// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log
-/// repair.
-pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
-    let topic = view.topics().get(flight.number);
-    match &flight.envelope.message {
-        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
-            let is_plain =
-                reply.outcome == AppendOutcome::Accepted { match_index: reply.prev_index };
-            is_plain && topic.is_none()
-        }
-        // A heartbeat that stands out reveals its coming rejection.
-        message => {
-            message.kind() == MessageKind::Heartbeat
-                && (topic.is_none() || !view.shows().next_check)
-        }
-    }
-}
-
 /// Whether a message is drawn as a mere dot, unless the frame is about it.
 pub(super) fn is_dot(view: &View<'_>, flight: &InFlight) -> bool {
-    !is_held(view, flight) && is_routine(view, flight) && !view.shows().heartbeat_labels
-}
-
-/// In a replay, every message is held until the records show that it arrived, so none counts as held there.
-fn is_held(view: &View<'_>, flight: &InFlight) -> bool {
-    !flight.is_deliverable() && !view.is_replay()
+    !view.is_held(flight) && view.is_routine(flight) && !view.shows().heartbeat_labels
 }
 
 impl Content {
@@ -191,7 +168,7 @@ impl MessageSign {
         } else {
             Self::with(Content::of(view, flight), SignLook::Chip(term))
         };
-        let is_held = is_held(view, flight);
+        let is_held = view.is_held(flight);
         let look = if is_held { SignLook::Symbol(term) } else { sign.look };
         Self { look, is_held, due: Some(flight.due), ..sign }
     }

@@ -6,7 +6,7 @@ use crate::tui::state::layout::below_heading;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::{View, shorten, words};
+use crate::tui::view_model::{View, request_status, shorten, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -58,16 +58,17 @@ fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
         // In a narrow pane, if a request went to no server, its status also takes the server's column.
         let status_x =
             request_width + 2 + if record.node.is_some() || is_wide { server_width } else { 0 };
-        let status = words::request_status(view, record);
+        let status = request_status::of(view, record);
         let status_width = area.width.saturating_sub(status_x);
         let mut status_lines = wrap(&status.content, status_width);
         // The pen cuts a status that has no room to wrap, so a value is shortened to end before the cut.
         let is_status_cut = status_lines.len() > STATUS_HEIGHT_MAX.min(free_height);
         if is_status_cut {
             let value_width = status_width.saturating_sub(columns("value :…"));
-            let status = words::request_status_with(
+            let status = request_status::of_state(
                 view,
                 record,
+                view.request_state(record),
                 value_width.max(shorten::DISTINCT_WIDTH_MIN),
             );
             status_lines = vec![status.content.into_owned()];

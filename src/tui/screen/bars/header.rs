@@ -2,11 +2,12 @@
 //! leader field pushes the next one aside.
 
 use super::candidates;
-use crate::raft::ids::NodeSet;
+use crate::raft::ids::{NodeSet, Tick};
 use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::SIZE_MIN;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::toolkit::picture::{Clock, Notice, Pace};
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::words::{self, split_in_short, stale_badge};
 use crate::tui::view_model::{ServerStatus, View, latency};
@@ -109,15 +110,8 @@ pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
 
 /// The name of the replication mode. `None` for the default mode, or if the header is too narrow.
 pub(crate) fn mode_name(view: &View<'_>, width: u16) -> Option<&'static str> {
-    if width < WIDTH_WITH_MODE {
-        None
-    } else if view.cluster.rules().is_pipelining() {
-        Some("pipelined")
-    } else if view.cluster.setup().is_textbook() {
-        Some("Figure 2")
-    } else {
-        None
-    }
+    let mode = view.mode_notice().filter(|_| width >= WIDTH_WITH_MODE)?;
+    Some(if mode == Notice::Pipelined { "pipelined" } else { "Figure 2" })
 }
 
 /// Says that no invariant has been violated. This is the least important field, so it gets the columns that are left.
@@ -131,22 +125,19 @@ fn draw_all_clear(view: &View<'_>, width: u16, pen: &mut Pen<'_>) {
 /// Draws whether the clock runs, and the tick. `name_width` is 0 if the program's name is not shown.
 fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
     let theme = view.theme;
-    let run_state = if view.clock.is_slowed {
-        Span::styled("  SLOW  ", theme.loud().bold().patch(theme.track()))
-    } else if view.ui.clock.is_running() {
-        Span::styled(format!(" RUN {} ", view.preferences.speed().label), theme.loud().bold())
-    } else if view.simulation.servers().is_live() {
-        Span::styled(" LIVE ", theme.loud().bold())
-    } else if view.has_gone_back() {
-        // The run's history continues past this moment.
-        Span::styled(" IN PAST", theme.badge())
-    } else {
-        Span::styled(" PAUSED ", theme.badge())
+    let Clock { tick: Tick(tick), is_mid_tick, pace } = view.shown_clock();
+    let run_state = match pace {
+        Pace::Slowed => Span::styled("  SLOW  ", theme.loud().bold().patch(theme.track())),
+        Pace::Running(speed) => Span::styled(format!(" RUN {speed} "), theme.loud().bold()),
+        Pace::Paused if view.simulation.servers().is_live() => {
+            Span::styled(" LIVE ", theme.loud().bold())
+        }
+        Pace::Paused if view.has_gone_back() => Span::styled(" IN PAST", theme.badge()),
+        Pace::Paused => Span::styled(" PAUSED ", theme.badge()),
     };
     pen.go_to(name_width + RUN_STATE_COLUMN).text(&run_state.content, run_state.style);
-    let label = if view.cluster.is_mid_tick() { "in tick" } else { "tick" };
+    let label = if is_mid_tick { "in tick" } else { "tick" };
     pen.go_to(name_width + TICK_LABEL_COLUMN).text(label, theme.label());
-    let tick = view.cluster.now().0;
     let tick_width = digits(tick).clamp(CLOCK_WIDTH_MIN - columns(label) - 1, TICK_WIDTH_MAX);
     pen.skip(1).number(tick, tick_width, theme.loud().bold());
 }
@@ -268,33 +259,22 @@ fn stale_leader_field(view: &View<'_>) -> Option<Line<'static>> {
     Some(stale_badge(view.theme, term, text))
 }
 
-/// Status fields for real server processes. If the window is not showing their current state, the fields say so.
-/// Otherwise they list the servers that are missing or silent.
+/// Status fields for real server processes.
 fn process_status(view: &View<'_>) -> Vec<String> {
-    let simulation = view.simulation;
-    let mut fields = Vec::new();
-    let Some(status) = simulation.servers().news() else { return fields };
-    if simulation.servers().is_away() {
-        if let Some(tick) = simulation.servers().simulated_from() {
-            fields.push(format!("SIMULATED from tick {tick}"));
-        }
-        if let Some(count) = simulation.servers().backlog()
-            && count > 0
-        {
-            fields.push(format!("{count} to come"));
-        }
-        return fields;
-    }
     let sign = view.theme.signs.held;
-    if let Some((server, seconds)) = status.missing {
-        fields.push(format!("{sign} no record of {server} for {}", words::duration_text(seconds)));
-    }
-    if let Some(&(_, seconds)) = status.silent.last() {
-        let servers: NodeSet = status.silent.iter().map(|(server, _)| *server).collect();
-        let duration = words::duration_text(seconds);
-        fields.push(format!("{sign} {} silent for {duration}", servers.listed()));
-    }
-    fields
+    let field = |notice| match notice {
+        Notice::Simulated(tick) => Some(format!("SIMULATED from tick {tick}")),
+        Notice::Backlog(count) => Some(format!("{count} to come")),
+        Notice::NoRecord { server, seconds } => {
+            Some(format!("{sign} no record of {server} for {}", words::duration_text(seconds)))
+        }
+        Notice::Silent { servers, seconds } => {
+            let duration = words::duration_text(seconds);
+            Some(format!("{sign} {} silent for {duration}", servers.listed()))
+        }
+        _ => None,
+    };
+    view.process_notices().into_iter().filter_map(field).collect()
 }
 
 /// How many servers are connected, or how the network is split.
@@ -343,14 +323,8 @@ pub(crate) fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         let rules = words::count(off_count as u64, "rule", "rules");
         spans.push(Span::styled(format!("{rules} off"), theme.lost()));
     }
-    if let Some(violation) =
-        view.simulation.violations().first().filter(|_| view.shows().violations)
-    {
-        let text = if is_wide {
-            format!("VIOLATED {}", violation.invariant)
-        } else {
-            "VIOLATED".to_owned()
-        };
+    if let Some(invariant) = view.shown_violation() {
+        let text = if is_wide { format!("VIOLATED {invariant}") } else { "VIOLATED".to_owned() };
         spans.push(Span::raw(" "));
         spans.push(Span::styled(format!(" {text} "), theme.alarm()));
     }

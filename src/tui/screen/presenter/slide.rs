@@ -40,7 +40,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<Slide> {
     }
     let mut paragraphs = unwrapped(view, page, drawn.text_area, &wrapped).unwrap_or(wrapped);
     mark_wrong_answers(view, &mut paragraphs);
-    let (table, facts) = (text_table::rows(view), text_table::facts(view));
+    let picture = view.picture(text_table::SCOPE);
+    let table = text_table::rows(&picture, view.shortener());
+    let facts = text_table::facts(&picture, view.shortener());
     Some(Slide { frame, counter: page.counter.clone(), paragraphs, table, facts })
 }
 

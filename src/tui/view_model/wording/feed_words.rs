@@ -10,7 +10,7 @@ use crate::tui::feed::caption::{CaptionLine, caption};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::step_words::{RepairForecast, RowContext};
 use crate::tui::view_model::View;
-use crate::tui::view_model::log_check::describe_back_off;
+use crate::tui::view_model::picture::log_check::describe_back_off;
 use crate::tui::view_model::sheet::SheetRow;
 use ratatui::style::Modifier;
 

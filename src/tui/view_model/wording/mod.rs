@@ -1,7 +1,9 @@
 //! Turns values and events into the text that several panes show.
 
+mod comparison;
 mod feed_words;
 pub(crate) mod latency;
+pub(crate) mod request_status;
 pub(crate) mod rpc_lines;
 pub(crate) mod shorten;
 pub(crate) mod web_page;

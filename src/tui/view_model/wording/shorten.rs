@@ -43,6 +43,30 @@ pub(crate) struct Shortened {
 
 type Arguments = (u16, Keep, Vec<u8>);
 
+/// Shortens the texts of a picture. It gives no access to the view, so its user can show only what the picture has.
+#[derive(Clone, Copy)]
+pub(crate) struct Shortener<'a>(&'a View<'a>);
+
+impl View<'_> {
+    pub(crate) fn shortener(&self) -> Shortener<'_> {
+        Shortener(self)
+    }
+}
+
+impl<'a> Shortener<'a> {
+    pub(crate) fn theme(self) -> &'a Theme {
+        self.0.theme
+    }
+
+    pub(crate) fn text(self, bytes: &[u8], width: u16) -> String {
+        text(self.0, bytes, width)
+    }
+
+    pub(crate) fn command(self, unshortened: Command<'_>, width: u16) -> String {
+        command(self.0, unshortened, width)
+    }
+}
+
 /// The width of a text. Any result above `width_max` means only that it is wider.
 pub(crate) fn width_of(bytes: &[u8], width_max: u16) -> u16 {
     columns(&escaped_for(bytes, width_max))

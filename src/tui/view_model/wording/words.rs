@@ -4,23 +4,20 @@ use super::shorten;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::wire::decode_command;
-use crate::raft::log::{Entry, LogPosition, Payload};
-use crate::raft::node::event::ReadHold;
+use crate::raft::log::{Entry, Payload};
+use crate::raft::node::Role;
 use crate::raft::node::rules::Rule;
-use crate::raft::node::{ReadBasis, ReadProof, Role, Tally};
 use crate::raft::snapshot::Snapshot;
-use crate::raft::text::{TEXT_CHARS_MAX, visible};
-use crate::session::RequestRecord;
+use crate::raft::text::visible;
 use crate::sim::check::Invariant;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::clauses::{request_with, what_ended_wait};
-use crate::sim::cluster::event::{Outcome, TransferFailure, UnknownReason};
+use crate::sim::cluster::event::clauses::request_with;
 use crate::sim::explain::wording::names;
 use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
-use crate::tui::feed::refusals::refused_request_status;
-use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::picture::Count;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::KeyBinding;
@@ -182,209 +179,22 @@ pub(crate) fn entry_sentence(view: &View<'_>, entry: Entry<'_>, fate: &str) -> S
     format!("#{} {}, term {}: {fate}", entry.index, payload(view, entry.payload), entry.term)
 }
 
-/// A request's status. Red if it is stuck or was refused, if its answer is stale, or if its outcome will never be known.
-pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
-    request_status_with(view, record, cells(TEXT_CHARS_MAX))
-}
-
-/// Like [`request_status`], with at most `value_width` columns for a value that was read.
-pub(crate) fn request_status_with(
-    view: &View<'_>,
-    record: &RequestRecord,
-    value_width: u16,
-) -> Span<'static> {
-    let Some((outcome, tick)) = &record.outcome else { return pending_status(view, record) };
-    let mut text = outcome_text(view, record, outcome, value_width);
-    let ticks_taken = tick.0.saturating_sub(record.asked.0);
-    if *outcome == Outcome::Ok && ticks_taken > 0 {
-        text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
-    }
-    let is_stale = view.judges_answers() && record.replacing_write().is_some();
-    if is_stale {
-        text = format!("stale{} {text}", if text.starts_with("value") { "" } else { "," });
-    }
-    let has_failed = is_stale
-        || matches!(
-            outcome,
-            Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_)
-        );
-    Span::styled(text, if has_failed { view.theme.lost() } else { view.theme.loud() })
-}
-
-/// An outcome stays on the screen while the cluster moves on, so it is in the past tense.
-fn outcome_text(
-    view: &View<'_>,
-    record: &RequestRecord,
-    outcome: &Outcome,
-    value_width: u16,
-) -> String {
-    let server = record.node.map_or("nobody".to_owned(), |node| node.to_string());
-    let display = |value: &[u8]| shorten::text(view, value, value_width);
-    let is_of_processes = view.is_replay() || view.simulation.servers().news().is_some();
-    // A server process may also have stopped cleanly.
-    let crashed = if is_of_processes { "went down" } else { "crashed" };
-    match outcome {
-        Outcome::Ok => "ok".to_owned(),
-        Outcome::Value(value) => format!("value {}", display(value)),
-        Outcome::Absent => "no such key".to_owned(),
-        Outcome::Refused(why) => refused_request_status(*why, &server),
-        Outcome::Transferred(leader) => format!("{leader} took over"),
-        Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
-        Outcome::Seen { value, applied, proof } => {
-            let value = match value {
-                _ if record.what.reads_whole_store() => "answered".to_owned(),
-                Some(value) => format!("value {}", display(value)),
-                None => "no such key".to_owned(),
-            };
-            let confirmation = match *proof {
-                None => "no other server was asked".to_owned(),
-                Some(ReadProof { basis: ReadBasis::Lease { .. }, .. }) => {
-                    return format!("{value} by lease: as of #{applied}");
-                }
-                Some(ReadProof { basis: ReadBasis::Leader { leader, index }, .. }) => {
-                    format!("{leader}'s read index was #{index}")
-                }
-                Some(proof) if proof.answered.is_empty() => "no other server was needed".to_owned(),
-                Some(proof) => {
-                    format!("{} answered round {}", proof.answered.listed(), proof.round)
-                }
-            };
-            format!("{value}: as of #{applied}, {confirmation}")
-        }
-        Outcome::NotTransferred(failure) => match failure {
-            TransferFailure::Ended => format!("unknown: {server} stopped waiting"),
-            TransferFailure::OtherLeads(leader) => format!("unknown: {leader} took over instead"),
-            TransferFailure::Crashed => format!("unknown: {server} {crashed}"),
-        },
-        // From one server's viewpoint, retries at other servers are hidden.
-        Outcome::Unknown(_)
-            if view.shows().viewpoint.is_none()
-                && view.simulation.requests().has_answered_retry(record) =>
-        {
-            "no answer, but its retry was answered".to_owned()
-        }
-        Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} {crashed}"),
-        Outcome::Unknown(why) => format!("no answer: {server} {}", what_ended_wait(*why)),
-    }
-}
-
-fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
-    let waiting_style = view.theme.loud().bold();
-    let Some(node) = record.node.and_then(|node| view.cluster.node(node)) else {
-        return Span::styled("waits", waiting_style);
-    };
-    // A change of the voters waits for `C_old,new`, and then for `C_new`.
-    let awaited_index =
-        node.waiting().find(|(id, _)| *id == record.id).and_then(|(_, index)| index);
-    let entry = record
-        .entry
-        .map(|entry| LogPosition { index: awaited_index.unwrap_or(entry.index), ..entry });
-    if let Some(text) = entry.and_then(|entry| stuck_entry_text(view, node, entry)) {
-        return Span::styled(text, view.theme.lost());
-    }
-    let text = if let Some(entry) = entry {
-        pending_entry_text(view, node, entry)
-    } else if node.is_paused() {
-        format!("waits: {} is {}", node.id(), view.cluster.paused_word())
-    } else if let Some(hold) = node.read_hold(record.id) {
-        pending_read_text(view, node, hold)
-    } else if let Request::Transfer { to } = record.what {
-        format!("waits: {to} does not lead yet")
+/// `2 of 5 votes`, or just `2 votes` if the total is hidden. `role` is that of the server that collects them.
+pub(crate) fn votes(votes: Count, role: Option<Role>) -> String {
+    let is_pre_vote = role == Some(Role::PreCandidate);
+    let (singular, plural) =
+        if is_pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
+    let number = count(votes.counted.len() as u64, singular, plural);
+    if votes.voters.is_none() {
+        number
+    } else if votes.is_joint() {
+        format!("{number} ({votes})")
+    } else if is_pre_vote {
+        // `2/5 pre-votes`: a server's row has no room for more.
+        format!("{votes:#} {plural}")
     } else {
-        "waits".to_owned()
-    };
-    Span::styled(text, waiting_style)
-}
-
-/// Says why the server that took a request cannot answer it. Returns `None` if replication is merely in progress.
-fn stuck_entry_text(
-    view: &View<'_>,
-    server: NodeView<'_>,
-    position: LogPosition,
-) -> Option<String> {
-    let facts = &view.facts;
-    let is_leader = server.role() == Some(Role::Leader);
-    if is_leader && server.is_paused() {
-        return Some(format!("stuck: {}", view.cluster.paused_word()));
+        format!("{votes} {plural}")
     }
-    let entry = server.log().entry(position.index).filter(|entry| entry.term == position.term)?;
-    if entry.index <= server.commit_index() {
-        None
-    } else if facts.is_committed(entry) {
-        Some(format!("committed, but {} does not know", server.id()))
-    } else if is_leader && facts.can_count(server, entry.index) {
-        None
-    } else if is_leader && !facts.reached(server).is_enough() {
-        if facts.copies(entry, Some(server)).is_enough() {
-            Some("stuck: on a majority, but unconfirmed".to_owned())
-        } else if facts.is_stale_leader(server) {
-            Some(format!("stuck: {} is stale", server.id()))
-        } else if let Some(sets) = facts.reached(server).lacking() {
-            Some(format!("stuck: no majority of {sets}"))
-        } else if facts.is_in_minority(server) {
-            Some("stuck: in a minority".to_owned())
-        } else {
-            Some(format!("stuck: {}", facts.reach_phrase(server)))
-        }
-    } else if facts.conflicts_up_to(server, entry) {
-        Some("stuck: log conflict".to_owned())
-    } else if facts.is_stale_leader(server) {
-        Some(format!("stuck: {} is stale", server.id()))
-    } else if is_leader {
-        // It reaches a majority, but too many of those servers are in a higher term.
-        Some("stuck: a higher term has begun".to_owned())
-    } else {
-        None
-    }
-}
-
-/// Describes a pending read by how many voters have confirmed the leader: `waits: confirmed by 1 of 5, needs 3`.
-fn pending_read_text(view: &View<'_>, node: NodeView<'_>, hold: ReadHold) -> String {
-    let replies = match hold {
-        ReadHold::Index { leader } => return format!("waits for {leader}'s read index"),
-        ReadHold::Apply { index, .. } => return format!("waits to apply #{index}"),
-        ReadHold::Round { round, .. } => view.facts.replies(node, round),
-        ReadHold::OwnTerm { .. } => None,
-    };
-    let Some(replies) = replies else {
-        return "waits for a commit".to_owned();
-    };
-    let needs = if replies.is_joint() { String::new() } else { needs_text(view, replies) };
-    format!("waits: confirmed by {replies}{needs}")
-}
-
-/// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `server` took the request.
-fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPosition) -> String {
-    let has_same_term = |entry: &Entry<'_>| entry.term == position.term;
-    let mut nodes = std::iter::once(server).chain(view.cluster.nodes());
-    let entry = nodes.find_map(|node| node.log().entry(position.index).filter(has_same_term));
-    let Some(entry) = entry else { return "waits".to_owned() };
-    if view.facts.is_committed(entry) {
-        return "committed, not applied yet".to_owned();
-    }
-    let leader = if server.role() == Some(Role::Leader) { Some(server) } else { None };
-    let copies = view.facts.copies(entry, leader);
-    if copies.is_enough() {
-        return "waits for replies".to_owned();
-    }
-    if copies.is_joint() {
-        return format!("waits: on {copies}");
-    }
-    // Only voters' copies count. Say so if a non-voter has one too.
-    let has_uncounted_copy = view.facts.held(entry) != copies.counted();
-    let disks = match copies.counted().len() {
-        0 if has_uncounted_copy => "no voter's disk yet".to_owned(),
-        disk_count if has_uncounted_copy => {
-            count(disk_count as u64, "voter's disk", "voters' disks")
-        }
-        0 => "no disk yet".to_owned(),
-        disk_count => count(disk_count as u64, "disk", "disks"),
-    };
-    format!("waits: on {disks}{}", needs_text(view, copies))
-}
-
-fn needs_text(view: &View<'_>, tally: Tally) -> String {
-    if view.shows().majority { format!(", needs {}", tally.needs()) } else { String::new() }
 }
 
 /// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.

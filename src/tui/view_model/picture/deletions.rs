@@ -2,8 +2,6 @@
 //!
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
-use super::words::sentence;
-use super::{ServerStatus, View};
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::node::Event;
 use crate::session::Simulation;
@@ -12,6 +10,8 @@ use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::wording::names::Naming;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::feed::rows::leaves_client;
+use crate::tui::view_model::words::sentence;
+use crate::tui::view_model::{ServerStatus, View};
 use std::cmp::Reverse;
 
 /// Deleted entries stay on the screen until the next action, or until their log changes again. Under load that is
@@ -60,7 +60,7 @@ fn is_action(event: &ClusterEvent) -> bool {
 
 /// Returns the newest event that is an action. If the feed holds none but has dropped events, an action may be among
 /// those, so returns the first event after the gap.
-pub(super) fn last_action(simulation: &Simulation) -> EventId {
+pub(crate) fn last_action(simulation: &Simulation) -> EventId {
     let feed = simulation.feed();
     let mut since_gap = feed.newest_first().take(feed.len() - feed.contiguous_from());
     let oldest_known = feed.get(feed.contiguous_from()).filter(|_| feed.dropped_count() > 0);

@@ -1,10 +1,11 @@
 //! A server's status and the votes of an election, as all panes show them.
 
-use super::{View, words};
 use crate::raft::ids::Term;
-use crate::raft::node::Role;
+use crate::raft::node::{RaftNode, Role};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::server_status::MemberStatus;
+use crate::tui::toolkit::picture::{Condition, CutOff, Status};
+use crate::tui::view_model::{View, words};
 use std::cmp::Reverse;
 
 /// A server's status, as all panes show it.
@@ -64,6 +65,38 @@ impl<'a> View<'a> {
         }
     }
 
+    /// A server's role, and what may be shown beside it.
+    pub(crate) fn status(&self, node: NodeView<'a>) -> Status {
+        let status = self.server_status(node);
+        let condition = match status {
+            ServerStatus::Leader | ServerStatus::Alone(_) => {
+                let transfer = node.raft().and_then(RaftNode::transferring);
+                transfer.map(|transfer| Condition::Transferring(transfer.to))
+            }
+            ServerStatus::Stale => Some(Condition::Stale),
+            ServerStatus::Candidate
+            | ServerStatus::PreCandidate
+            | ServerStatus::Follower
+            | ServerStatus::Learner => None,
+            ServerStatus::Removed => Some(Condition::Removed),
+            ServerStatus::New if node.has_lost_disk() => Some(Condition::Wiped),
+            ServerStatus::New if self.is_not_added(node) => Some(Condition::NotAdded),
+            ServerStatus::New => Some(Condition::New),
+            ServerStatus::Paused if self.is_replay() => Some(Condition::Silent),
+            ServerStatus::Paused => Some(Condition::Paused),
+            ServerStatus::Down => Some(Condition::Down),
+            ServerStatus::Damaged => Some(Condition::Damaged),
+        };
+        let is_cut_off = matches!(status, ServerStatus::Stale | ServerStatus::Alone(_))
+            && !self.facts.reach.has_majority(node.id());
+        Status { role: node.role(), condition, cut_off: is_cut_off.then(|| self.cut_off(node)) }
+    }
+
+    pub(super) fn cut_off(&self, leader: NodeView<'_>) -> CutOff {
+        let direction = self.facts.reach.direction(leader.id());
+        CutOff { reached: self.count(self.facts.reached(leader)), direction }
+    }
+
     /// Describes a leader that is [alone](ServerStatus::Alone): `minority, 2 of 5`, or `hears 1 of 5`.
     pub(crate) fn minority_phrase(&self, leader: NodeView<'_>) -> String {
         if self.facts.is_in_minority(leader) {
@@ -78,20 +111,6 @@ impl<'a> View<'a> {
         matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
     }
 
-    /// `2 of 5 votes`, or just `2 votes` if the total would give an answer away.
-    pub(crate) fn votes(&self, node: NodeView<'_>) -> String {
-        let (singular, plural) = words::vote_nouns(node);
-        let tally = if self.shows().explanations { self.facts.votes(node) } else { None };
-        match tally {
-            // `2/5 pre-votes`: a server's row has no room for more.
-            Some(tally) if node.role() == Some(Role::PreCandidate) && !tally.is_joint() => {
-                format!("{tally:#} {plural}")
-            }
-            Some(tally) => tally.with_noun(plural),
-            None => words::count(node.votes().len() as u64, singular, plural),
-        }
-    }
-
     /// `s4 has 2 of 5 votes`. Its own vote counts only once it is on disk.
     pub(crate) fn candidacy(&self, node: NodeView<'_>) -> String {
         let id = node.id();
@@ -100,7 +119,7 @@ impl<'a> View<'a> {
         if is_candidate && has_voted && node.votes().is_empty() && self.shows().explanations {
             return format!("{id} saves its vote");
         }
-        format!("{id} has {}", self.votes(node))
+        format!("{id} has {}", words::votes(self.collected_votes(node), node.role()))
     }
 
     /// The candidate that is closest to winning.

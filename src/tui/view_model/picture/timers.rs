@@ -1,42 +1,18 @@
-//! Computes the election timers for display: the ticks that each has left, a common scale, and which runs out first.
+//! Builds the election timers and the leases of a picture: the ticks that each has left, and which runs out first.
 
-use super::{ServerStatus, View};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::election::{next_timeouts, voters_to_ask_again};
-use crate::tui::toolkit::theme::Theme;
-use ratatui::style::Style;
+use crate::tui::toolkit::picture::{Timer, TimerState};
+use crate::tui::view_model::{ServerStatus, View};
 
-/// The timers that are shown at one moment.
-pub(crate) struct TimerRace {
-    /// In server order.
-    timers: Vec<Timer>,
-    /// The ticks of a full bar: the longest that a timer can take.
-    scale: u64,
-}
-
-#[derive(Clone, Copy)]
-pub(crate) struct Timer {
-    server: NodeId,
-    /// The time left in cluster ticks, adjusted for the server's clock rate. For a stopped timer, in the server's own
-    /// ticks.
-    pub(crate) ticks_left: u64,
-    pub(crate) state: TimerState,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum TimerState {
-    Running,
-    /// The cluster is waiting for an election, and this timer is the next to run out.
-    First,
-    /// Its server is paused, or its clock stands still.
-    Stopped,
-}
+/// The election timers that are shown at one moment, in server order.
+pub(crate) struct TimerRace(Vec<(NodeId, Timer)>);
 
 impl TimerRace {
-    pub(super) fn of(view: &View<'_>) -> Self {
+    pub(crate) fn of(view: &View<'_>) -> Self {
         let timeouts = view.cluster.setup().node.election_ticks;
         let mut scale = timeouts.map_or(1, |(_, longest)| longest);
         let mut timers = Vec::new();
@@ -49,55 +25,42 @@ impl TimerRace {
                 None => (own_timer.left, TimerState::Stopped, own_timer.drawn),
             };
             scale = scale.max(length).max(ticks_left);
-            timers.push(Timer { server: node.id(), ticks_left, state });
+            timers.push((node.id(), Timer { ticks_left, scale, state }));
         }
-        if waits_for_election(view) {
-            let first = first_to_run_out(view, &timers);
-            for timer in timers.iter_mut().filter(|timer| first.contains(timer.server)) {
+        let first =
+            if waits_for_election(view) { first_to_run_out(view, &timers) } else { NodeSet::EMPTY };
+        for (server, timer) in &mut timers {
+            timer.scale = scale;
+            if first.contains(*server) {
                 timer.state = TimerState::First;
             }
         }
-        Self { timers, scale }
+        Self(timers)
     }
 
     pub(crate) fn timer(&self, server: NodeId) -> Option<Timer> {
-        self.timers.iter().copied().find(|timer| timer.server == server)
-    }
-
-    pub(crate) fn scale(&self) -> u64 {
-        self.scale
+        self.0.iter().find(|(owner, _)| *owner == server).map(|(_, timer)| *timer)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.timers.is_empty()
+        self.0.is_empty()
     }
 
     pub(crate) fn is_running(&self) -> bool {
-        self.timers.iter().any(|timer| timer.state != TimerState::Stopped)
+        self.0.iter().any(|(_, timer)| timer.state != TimerState::Stopped)
     }
 }
 
-impl TimerState {
-    /// How many of a bar's `steps` are filled by `ticks_left` of `scale` ticks, when the fraction `elapsed` of the next tick
-    /// has passed. A time that has not run out fills at least one step.
-    #[expect(clippy::cast_precision_loss, reason = "it is a length on the screen")]
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most `steps`")]
-    pub(crate) fn filled_steps(self, ticks_left: u64, scale: u64, elapsed: f64, steps: u16) -> u16 {
-        let passed = if self == Self::Stopped { 0.0 } else { elapsed };
-        let share = (ticks_left as f64 - passed) / scale as f64;
-        ((share * f64::from(steps)).ceil() as u16).max(1).min(steps)
-    }
-}
-
-impl Timer {
-    /// The style for the number of ticks left.
-    pub(crate) fn number_style(self, theme: &Theme) -> Style {
-        match self.state {
-            TimerState::Running => theme.label(),
-            TimerState::First => theme.loud().bold(),
-            TimerState::Stopped => theme.faint(),
-        }
-    }
+/// What is left of a server's lease. `None` unless leases are on and the server leads.
+pub(crate) fn lease(node: NodeView<'_>) -> Option<Timer> {
+    let raft = node.raft().filter(|raft| raft.settings().lease && raft.role() == Role::Leader)?;
+    let own_left = raft.lease().map_or(0, |lease| lease.left);
+    let own_length = raft.settings().lease_ticks();
+    let in_cluster_ticks = node.global_ticks(own_left).zip(node.global_ticks(own_length));
+    Some(match in_cluster_ticks.filter(|_| !node.is_paused()) {
+        Some((ticks_left, scale)) => Timer { ticks_left, scale, state: TimerState::Running },
+        None => Timer { ticks_left: own_left, scale: own_length, state: TimerState::Stopped },
+    })
 }
 
 /// Returns the longest election timeout of a server, in cluster ticks. Its clock must be running. Uses the configured
@@ -127,10 +90,10 @@ fn waits_for_election(view: &View<'_>) -> bool {
 }
 
 /// Returns the servers whose timers run out next, leaving out any whose timer would be restarted first.
-fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
-    let running = || timers.iter().filter(|timer| timer.state == TimerState::Running);
+fn first_to_run_out(view: &View<'_>, timers: &[(NodeId, Timer)]) -> NodeSet {
+    let running = || timers.iter().filter(|(_, timer)| timer.state == TimerState::Running);
     let due_in = |ticks: u64| -> NodeSet {
-        running().filter(|timer| timer.ticks_left == ticks).map(|timer| timer.server).collect()
+        running().filter(|(_, timer)| timer.ticks_left == ticks).map(|(id, _)| *id).collect()
     };
     let may_send = |node: NodeView<'_>| {
         !node.is_paused()
@@ -139,11 +102,11 @@ fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
                 || !voters_to_ask_again(node).is_empty())
     };
     if !view.cluster.nodes().any(may_send) {
-        return running().map(|timer| timer.ticks_left).min().map(due_in).unwrap_or_default();
+        return running().map(|(_, timer)| timer.ticks_left).min().map(due_in).unwrap_or_default();
     }
 
     // Future messages may restart some timers. That depends on all network faults, so simulate a copy of the run.
-    let longest = running().map(|timer| timer.ticks_left).max().unwrap_or(0);
+    let longest = running().map(|(_, timer)| timer.ticks_left).max().unwrap_or(0);
     let Some((ticks, timed_out)) = next_timeouts(view.cluster, longest) else {
         return NodeSet::EMPTY;
     };

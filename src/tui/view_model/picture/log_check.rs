@@ -1,12 +1,8 @@
 //! The consistency check of `AppendEntries` (§5.3), for one message or for a whole log repair.
 //!
-//! Everything is read from the messages and the two logs, so going back in time works. The Logs pane draws the checks
-//! as a [`Comparison`].
+//! Everything is read from the messages and the two logs, so going back in time works. A picture has the checks as
+//! a [`Comparison`].
 
-use super::View;
-use super::comparison::{Comparison, Verdict};
-use super::prose::Prose;
-use super::subject::SubjectMessage;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::AppendDenial;
@@ -18,7 +14,10 @@ use crate::sim::cluster::event::Fact;
 use crate::sim::explain::facts::conclusions::Rest;
 use crate::sim::explain::facts::topics::Topic;
 use crate::sim::play::pointing::Pointer;
-use crate::tui::toolkit::theme::Theme;
+use crate::tui::toolkit::picture::{Check, Compared, Comparison, NextIndexMove, PrevEntry};
+use crate::tui::view_model::View;
+use crate::tui::view_model::prose::Prose;
+use crate::tui::view_model::subject::SubjectMessage;
 use std::collections::BTreeMap;
 
 /// The most events that are searched for a move of nextIndex, so that a frame stays quick.
@@ -54,19 +53,6 @@ struct LogCheck {
     is_repair: bool,
 }
 
-/// What the follower has at `prevLogIndex`.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum PrevEntry {
-    Missing,
-    OtherTerm(Term),
-    SameTerm,
-    /// The index is 0, where all logs match.
-    LogStart,
-    /// The follower's snapshot covers the index. That entry is committed, so every leader has the same one. The verdict
-    /// does not mention the snapshot, which may have been taken after the check.
-    Compacted,
-}
-
 impl PrevEntry {
     fn in_log_of(follower: NodeView<'_>, prev: LogPosition) -> Self {
         if prev.index == Index::ZERO {
@@ -81,138 +67,14 @@ impl PrevEntry {
             None => Self::Missing,
         }
     }
-
-    fn is_match(self) -> bool {
-        !matches!(self, Self::Missing | Self::OtherTerm(_))
-    }
 }
 
 impl LogCheck {
-    /// If the frame has a report on the RPC, the verdict leaves out the sentence that is in that report.
-    fn verdict(&self, theme: &Theme, has_report: bool) -> Option<Verdict> {
-        let Self { follower, prev: LogPosition { index, term }, .. } = *self;
-        let prefix = format!("{follower}'s #{index} has term");
-        let (sentence, short, word) = match self.prev_entry {
-            _ if !self.is_done => {
-                let match_text = format!("matchIndex {}", self.match_index?);
-                (format!("{match_text} for {follower}"), match_text, "?")
-            }
-            PrevEntry::Missing => {
-                (format!("{follower} has no #{index}"), format!("has no #{index}"), "no")
-            }
-            PrevEntry::OtherTerm(other) => {
-                (format!("{prefix} {other}, not {term}"), format!("no: {other}, not {term}"), "no")
-            }
-            PrevEntry::SameTerm => {
-                (format!("{prefix} {term} too"), format!("ok: {term} = {term}"), "ok")
-            }
-            PrevEntry::LogStart => (
-                format!("any log matches at #0, so {follower}'s does"),
-                "ok: start".to_owned(),
-                "ok",
-            ),
-            PrevEntry::Compacted => {
-                (format!("{follower} found a match"), "ok: match".to_owned(), "ok")
-            }
-        };
-        let is_rejected = self.is_done && !self.prev_entry.is_match();
-        let shorter = is_rejected.then(|| format!("#{index}: no"));
-        Some(Verdict {
-            follower,
-            at_column: self.is_in_senders_log.then(|| self.at_column(theme)),
-            wordings: [sentence, short]
-                .into_iter()
-                .skip((has_report && self.is_done).into())
-                .chain(shorter)
-                .chain([word.to_owned()])
-                .collect(),
-            style: if is_rejected { theme.lost().bold() } else { theme.loud() },
-            is_pending: !self.is_done,
-        })
-    }
-
-    fn at_column(&self, theme: &Theme) -> (char, Vec<String>) {
-        let Self { follower, prev: LogPosition { index, term }, .. } = *self;
-        let differs = theme.differs_sign();
-        match self.prev_entry {
-            PrevEntry::LogStart if !self.is_done => {
-                ('?', vec![format!("{follower} has yet to check the start")])
-            }
-            _ if !self.is_done && self.match_index.is_some() && self.next_index != index.next() => {
-                let short = "sent before nextIndex moved";
-                ('?', vec![format!("{follower} has yet to check this, {short}"), short.to_owned()])
-            }
-            _ if !self.is_done => ('?', vec![format!("{follower} has yet to check this")]),
-            PrevEntry::Missing => (differs, vec![format!("{follower} has no #{index}")]),
-            PrevEntry::OtherTerm(other) => {
-                let start = format!("term {term}, but {follower} has");
-                (
-                    differs,
-                    vec![format!("{start} term {other} at #{index}"), format!("{start} {other}")],
-                )
-            }
-            PrevEntry::SameTerm => {
-                let short = format!("both have term {term}");
-                ('=', vec![format!("{short} at #{index}"), short])
-            }
-            PrevEntry::LogStart => ('=', vec!["any log matches at the start".to_owned()]),
-            PrevEntry::Compacted => ('=', vec![format!("{follower} found a match")]),
-        }
-    }
-
-    /// A caption that says only how nextIndex has moved, and what is compared.
-    fn captions_without_verdict(&self, view: &View<'_>, leader: NodeId) -> Vec<String> {
-        let link = format!("{leader}{}{}", view.theme.signs.next, self.follower);
-        let fields = format!("prevLogIndex {}, prevLogTerm {}", self.prev.index, self.prev.term);
-        // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
-        let moved = next_index_move(view, leader, self.follower);
-        let Some(moved) = moved.filter(|moved| moved.to == self.prev.index.next()) else {
-            return vec![
-                format!("{link}: {fields}"),
-                fields,
-                format!("checks #{}", self.prev.index),
-            ];
-        };
-        let moved = format!("nextIndex {}", moved.text(view.theme));
-        vec![
-            format!("{link}: {moved}, so {fields}"),
-            format!("{moved}, so {fields}"),
-            format!("{link}: {moved}"),
-            moved,
-        ]
-    }
-
-    /// The check in the words of Figure 2, longest first:
-    /// `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
-    fn captions(&self, leader: NodeId, theme: &Theme) -> Vec<String> {
-        let Self { follower, prev, prev_entry, is_done, .. } = *self;
-        let LogPosition { index, term } = prev;
-        let (connective, verdict) = match prev_entry {
-            _ if !is_done => (";", format!("{follower} must check")),
-            PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
-            PrevEntry::OtherTerm(other_term) => {
-                (", but", format!("{follower}'s #{index} has term {other_term}"))
-            }
-            PrevEntry::SameTerm => (", and", format!("{follower}'s #{index} has term {term}")),
-            PrevEntry::LogStart => (", so", "any log matches".to_owned()),
-            PrevEntry::Compacted => (", and", format!("{follower} found a match")),
-        };
-        let short_verdict = match prev_entry {
-            PrevEntry::OtherTerm(other_term) if is_done => {
-                format!("{follower}'s is {other_term}")
-            }
-            PrevEntry::SameTerm if is_done => format!("{follower}'s is {term}"),
-            _ => verdict.clone(),
-        };
-        let link = format!("{leader}{}{follower}", theme.signs.next);
-        let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
-        vec![
-            format!("{link}: {fields}{connective} {verdict}"),
-            format!("{fields}{connective} {verdict}"),
-            format!("{fields}; {short_verdict}"),
-            format!("#{index}, term {term}{connective} {verdict}"),
-            if is_done { verdict } else { format!("{verdict} #{index}") },
-        ]
+    /// The check as it may be shown: its result is no fact until the follower has made it.
+    fn shown(&self) -> Check {
+        let Self { follower, prev, is_in_senders_log, match_index, next_index, .. } = *self;
+        let result = self.is_done.then_some(self.prev_entry);
+        Check { follower, prev, result, is_in_senders_log, match_index, next_index }
     }
 
     /// Whether a pointer names the follower, either alone or with the index that is checked.
@@ -226,7 +88,7 @@ impl LogCheck {
 
 impl LogChecks {
     /// `None` unless a repair is under way and may be shown. A single server cannot see the logs that are compared.
-    pub(super) fn of_repair(view: &View<'_>) -> Option<Self> {
+    pub(crate) fn of_repair(view: &View<'_>) -> Option<Self> {
         if view.shows().viewpoint.is_some() || !view.shows().repair_steps {
             return None;
         }
@@ -311,7 +173,7 @@ impl LogChecks {
     }
 
     /// The append in flight that asks for the check that a page points at, if it points at only one.
-    pub(super) fn append_pointed_at(&self, pointers: &[Pointer]) -> Option<MessageNumber> {
+    pub(crate) fn append_pointed_at(&self, pointers: &[Pointer]) -> Option<MessageNumber> {
         let mut checks = self.checks.iter().filter(|check| check.is_pointed_at(pointers));
         let check = checks.next().filter(|_| checks.next().is_none())?;
         (check.is_repair && !check.is_done).then_some(check.message)
@@ -341,19 +203,20 @@ impl LogChecks {
         let with_notes = self.checks.iter().filter(|check| {
             check.is_done || (shows_pending && check.follower == described.follower)
         });
-        let has_report = view.shows_rpc_outcome();
+        // A rejection's fields are those of the append that failed, so they do not follow from the new nextIndex.
+        let next_index_move = next_index_move(view, self.leader, described.follower)
+            .filter(|moved| moved.to == described.prev.index.next());
         Comparison {
-            marks,
+            sender: self.leader,
             receiver: described.follower,
             index: described.prev.index,
-            captions: if has_report || !(described.is_done || shows_pending) {
-                described.captions_without_verdict(view, self.leader)
-            } else {
-                described.captions(self.leader, view.theme)
+            marks,
+            compared: Compared::Append {
+                prev: described.prev,
+                checks: with_notes.map(LogCheck::shown).collect(),
+                next_index_move,
+                is_reported: view.shows_rpc_outcome(),
             },
-            verdicts: with_notes
-                .filter_map(|check| check.verdict(view.theme, has_report))
-                .collect(),
         }
     }
 
@@ -376,7 +239,7 @@ impl LogChecks {
     }
 
     /// What the leader will do about a follower's rejection of the append after `prev`, if that reply is in flight.
-    pub(super) fn describe_next_attempt(
+    pub(crate) fn describe_next_attempt(
         &self,
         view: &View<'_>,
         follower: NodeId,
@@ -400,25 +263,6 @@ impl LogChecks {
         }
         let unchecked = entries(next_index, prev.index.prev());
         Some(format!("{plan}; a hint in the reply lets it jump back past {unchecked}"))
-    }
-}
-
-/// A leader's lowering of nextIndex after a rejection.
-pub(crate) struct NextIndexMove {
-    /// `None` with pipelining, where nextIndex may have run ahead of the rejected append.
-    from: Option<Index>,
-    to: Index,
-}
-
-impl NextIndexMove {
-    /// `6 → 5`, or `back to 5`.
-    pub(crate) fn text(&self, theme: &Theme) -> String {
-        match self.from {
-            Some(from) => {
-                format!("{from} {} {}", if theme.is_ascii() { "->" } else { "→" }, self.to)
-            }
-            None => format!("back to {}", self.to),
-        }
     }
 }
 
@@ -465,7 +309,7 @@ pub(crate) fn next_index_move(
 
 /// Says that the leader has already lowered `nextIndex` after a follower's rejection at `rejected`. `None` if it has
 /// not.
-pub(super) fn describe_back_off(
+pub(crate) fn describe_back_off(
     view: &View<'_>,
     leader: NodeId,
     follower: NodeId,

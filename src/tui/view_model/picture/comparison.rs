@@ -1,45 +1,20 @@
-//! The entries that the Logs pane highlights, because a message compares them.
+//! Decides which entries a picture marks, because a message compares them.
 //!
-//! These belong to the frame's [`super::subject`]. Without one, they are those of the log repair that is under way.
+//! These belong to the frame's subject. Without one, they are those of the log repair that is under way.
 
 use super::log_check::LogChecks;
-use super::prose::Prose;
-use super::subject::{FrameSubject, SubjectMessage, decisions};
-use super::{View, words};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::{PrevoteDenial, VoteDenial};
 use crate::sim::cluster::event::MessageSummary;
-use ratatui::style::Style;
-
-/// The entries that are compared between the sender of a request and its receivers.
-pub(crate) struct Comparison {
-    /// The highlighted index in each log.
-    pub(super) marks: Vec<(NodeId, Index)>,
-    /// The receiver that the caption is about, and the index that is compared in its log.
-    pub(crate) receiver: NodeId,
-    pub(crate) index: Index,
-    /// Longest first.
-    pub(super) captions: Vec<String>,
-    pub(super) verdicts: Vec<Verdict>,
-}
-
-/// The result of a follower's consistency check, for the note beside its log.
-pub(crate) struct Verdict {
-    pub(crate) follower: NodeId,
-    /// From a sentence down to a single word.
-    pub(crate) wordings: Vec<String>,
-    pub(crate) style: Style,
-    /// The sign that stands between the two compared entries, and its wordings, longest first. `None` if the sender no
-    /// longer has its entry.
-    pub(crate) at_column: Option<(char, Vec<String>)>,
-    /// The append has not arrived, so the note has the follower's `matchIndex` instead of a result.
-    pub(crate) is_pending: bool,
-}
+use crate::tui::toolkit::picture::{Compared, Comparison};
+use crate::tui::view_model::View;
+use crate::tui::view_model::prose::Prose;
+use crate::tui::view_model::subject::{FrameSubject, SubjectMessage, decisions};
 
 impl Comparison {
-    pub(super) fn of(view: &View<'_>) -> Option<Self> {
+    pub(crate) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
             None if has_moved_on_from_repair(view) => return None,
             None => match (view.repair_checks()?, view.repair_pair()) {
@@ -96,41 +71,13 @@ impl Comparison {
         if marks.is_empty() {
             return None;
         }
-        let fields = format!("lastLogIndex {}, lastLogTerm {}", last.index, last.term);
-        let voter_end = match voter_last {
-            LogPosition { index: Index::ZERO, .. } => format!("{voter}'s log is empty"),
-            LogPosition { index, term } => {
-                format!("{voter}'s last entry is #{index}, from term {term}")
-            }
-        };
-        let captions = vec![
-            format!("{candidate}{}{voter}: {fields}; {voter_end}", view.theme.signs.next),
-            format!("{fields}; {voter_end}"),
-            format!("{fields}; {voter}'s log ends at #{}", voter_last.index),
-            "compared for the vote".to_owned(),
-        ];
         Some(Self {
-            marks,
+            sender: candidate,
             receiver: voter,
             index: voter_last.index,
-            captions,
-            verdicts: Vec::new(),
+            marks,
+            compared: Compared::Vote { candidate_last: last, voter_last },
         })
-    }
-
-    /// The index that is marked in a server's log.
-    pub(crate) fn marked_index(&self, server: NodeId) -> Option<Index> {
-        self.marks.iter().find(|(marked, _)| *marked == server).map(|(_, index)| *index)
-    }
-
-    /// The longest caption that fits.
-    pub(crate) fn caption(&self, width: u16) -> String {
-        words::first_that_fits(self.captions.iter().cloned(), width)
-    }
-
-    /// Returns the notes for the followers. A `matchIndex` is left out if the table has a column for it.
-    pub(crate) fn verdicts(&self, has_match_column: bool) -> impl Iterator<Item = &Verdict> {
-        self.verdicts.iter().filter(move |verdict| !(verdict.is_pending && has_match_column))
     }
 }
 

@@ -1,0 +1,64 @@
+//! What a picture says about the run as a whole: its clock, and all that is unusual about it.
+
+use crate::raft::ids::{NodeId, NodeSet, Tick};
+use crate::raft::node::RuleName;
+use crate::sim::check::Invariant;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Clock {
+    pub tick: Tick,
+    /// Only some of the tick's steps have run.
+    pub is_mid_tick: bool,
+    pub pace: Pace,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Pace {
+    Paused,
+    /// At the speed with this name.
+    Running(&'static str),
+    /// It runs slowly, because something notable is in flight.
+    Slowed,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Notice {
+    /// The run follows server processes.
+    Live,
+    /// The run's history continues past this moment.
+    InPast,
+    /// The run has left the processes' records at this tick.
+    Simulated(Tick),
+    /// This many recorded steps are yet to be shown.
+    Backlog(usize),
+    NoRecord {
+        server: NodeId,
+        seconds: u64,
+    },
+    Silent {
+        servers: NodeSet,
+        seconds: u64,
+    },
+    /// The play's file has changed since it was opened.
+    OldVersion,
+    RuleOff(RuleName),
+    /// The first invariant that was violated.
+    Violation(Invariant),
+    /// Nothing new can be committed until a fault is repaired.
+    NoQuorum,
+    Chaos,
+    Latency,
+    /// Some link is cut, loses every message, or is on hold.
+    FaultyLinks,
+    /// The run began with an edit of another run.
+    WhatIf,
+    Pipelined,
+    /// The servers do no more than Figure 2 says.
+    Textbook,
+    /// The user plays this server, and has answered so many questions.
+    RolePlay {
+        server: NodeId,
+        right: usize,
+        answered: usize,
+    },
+}

@@ -1,0 +1,148 @@
+//! One server in a picture: its role, its votes, its timer, and what it knows as a leader.
+
+use super::{Count, Direction, Log, Store};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::log::LogPosition;
+use crate::raft::node::Role;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Row<'a> {
+    pub server: NodeId,
+    /// What sentences call it.
+    pub name: String,
+    /// What the user wrote before its log.
+    pub label: Option<&'a str>,
+    pub status: Status,
+    /// It acts as a member, although it was removed or its addition was discarded.
+    pub is_out_unawares: bool,
+    /// A play's text names it, without an entry.
+    pub is_pointed_at: bool,
+    pub term: Option<Term>,
+    /// Figure 2's `votedFor`.
+    pub voted_for: Option<NodeId>,
+    /// The same vote, while it is for another server and that election is open.
+    pub open_vote: Option<Vote>,
+    /// The other server that it takes for the leader.
+    pub follows: Option<NodeId>,
+    /// The votes or pre-votes that it is collecting.
+    pub votes: Option<Count>,
+    /// A leader's oldest uncommitted entry, and the copies that it knows of.
+    pub copies: Option<(LogPosition, Count)>,
+    /// The servers that have confirmed a leader for the first read that waits for them.
+    pub confirmations: Option<Count>,
+    /// What a leader keeps for each of its followers, in server order.
+    pub followers: Vec<FollowerProgress>,
+    pub timer: Option<Timer>,
+    /// Every leader has one while leases are on. It has no ticks left if the leader holds no lease.
+    pub lease: Option<Timer>,
+    pub log: Log<'a>,
+    /// `None` while it is down.
+    pub store: Option<Store<'a>>,
+}
+
+impl Row<'_> {
+    /// A row with only a name and a status.
+    pub(crate) fn new(server: NodeId, name: String, status: Status) -> Self {
+        Self {
+            server,
+            name,
+            label: None,
+            status,
+            is_out_unawares: false,
+            is_pointed_at: false,
+            term: None,
+            voted_for: None,
+            open_vote: None,
+            follows: None,
+            votes: None,
+            copies: None,
+            confirmations: None,
+            followers: Vec::new(),
+            timer: None,
+            lease: None,
+            log: Log::default(),
+            store: None,
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Status {
+    /// A server that is down has none, unless its given log names one.
+    pub role: Option<Role>,
+    pub condition: Option<Condition>,
+    /// Set for a running leader that reaches no majority.
+    pub cut_off: Option<CutOff>,
+}
+
+/// What a server's role does not say about it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Condition {
+    /// It leads, but others have moved on to a higher term.
+    Stale,
+    /// It is handing its leadership over to this server.
+    Transferring(NodeId),
+    /// No leader has made it a member yet.
+    New,
+    /// Like `New`, because it has lost its disk.
+    Wiped,
+    /// Like `New`, because its addition was refused or discarded.
+    NotAdded,
+    /// It has been removed from the cluster, and knows it.
+    Removed,
+    Paused,
+    /// A server process that records nothing, and may have ended.
+    Silent,
+    Down,
+    /// It is down, and its disk cannot be read.
+    Damaged,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct CutOff {
+    /// The voters that it reaches in both directions, including itself.
+    pub reached: Count,
+    pub direction: Direction,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Vote {
+    pub candidate: NodeId,
+    /// `None` if the candidate has given up.
+    pub fate: Option<VoteFate>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum VoteFate {
+    /// The reply is in flight, or waits for the voter's disk.
+    OnItsWay,
+    Counted,
+    /// The candidate does not count it, and no reply carries it.
+    Missing,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FollowerProgress {
+    pub follower: NodeId,
+    pub next_index: Index,
+    pub match_index: Index,
+}
+
+/// An election timer or a lease. It counts the cluster's ticks, so a slow clock shows as a long time. While it is
+/// stopped, it counts the server's own ticks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Timer {
+    pub ticks_left: u64,
+    /// The ticks of a full timer. It is the same for all election timers, so that they can be compared.
+    pub scale: u64,
+    pub state: TimerState,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimerState {
+    Running,
+    /// The cluster is waiting for an election, and this timer is the next to run out.
+    First,
+    /// Its server is paused, or its clock stands still.
+    Stopped,
+}

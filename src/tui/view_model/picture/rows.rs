@@ -1,0 +1,119 @@
+//! Builds a server's row, with its votes and what it counts as a leader.
+
+use super::Scope;
+use super::timers::lease;
+use crate::raft::ids::NodeId;
+use crate::raft::log::HardState;
+use crate::raft::node::Role;
+use crate::raft::transport::Envelope;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::facts::election::grants_vote;
+use crate::sim::explain::facts::reads::awaited_rounds;
+use crate::tui::toolkit::picture::{Count, FollowerProgress, Row, Stores, Vote, VoteFate};
+use crate::tui::view_model::View;
+
+impl<'a> View<'a> {
+    pub(super) fn server_row(
+        &self,
+        node: NodeView<'a>,
+        stores: &Stores<'a>,
+        scope: Scope,
+    ) -> Row<'a> {
+        let server = node.id();
+        let HardState { term, vote } = node.hard_state();
+        let own_logs = self.simulation.own_logs.as_ref();
+        let mut row = Row {
+            label: own_logs.and_then(|logs| *logs.labels().get(server.slot())?),
+            is_out_unawares: self.is_out_unawares(node),
+            is_pointed_at: self.points_at_server(server),
+            term: Some(term),
+            voted_for: vote,
+            open_vote: self.open_vote(node).map(|candidate| Vote { candidate, fate: None }),
+            votes: self.gathers_votes(node).then(|| self.collected_votes(node)),
+            followers: self.followers(node),
+            timer: self.timers().timer(server),
+            lease: lease(node),
+            log: self.log(node, scope),
+            store: super::stores::store(node, stores, scope),
+            ..Row::new(server, server.to_string(), self.status(node))
+        };
+        if self.shows().explanations {
+            self.explain(node, &mut row);
+        }
+        row
+    }
+
+    /// Adds the facts that interpret a server's state.
+    fn explain(&self, node: NodeView<'a>, row: &mut Row<'a>) {
+        row.follows = node.leader().filter(|leader| *leader != node.id());
+        if let Some(vote) = &mut row.open_vote {
+            vote.fate = self.fate_of_vote(node, vote.candidate);
+        }
+        if node.role() == Some(Role::Leader) {
+            row.copies = node.log().entry(node.commit_index().next()).map(|entry| {
+                (entry.position(), self.count(self.facts.acknowledged(node, entry.index)))
+            });
+            let round = awaited_rounds(self.cluster, node).map(|(round, _)| round).min();
+            let replies = round.and_then(|round| self.facts.replies(node, round));
+            row.confirmations = replies.map(|tally| self.count(tally));
+        }
+    }
+
+    fn points_at_server(&self, server: NodeId) -> bool {
+        self.pointers().iter().any(|it| it.indexes.is_none() && it.servers.contains(server))
+    }
+
+    /// The votes that a server has. Their total is left out if it would give an answer away.
+    pub(crate) fn collected_votes(&self, node: NodeView<'_>) -> Count {
+        let tally = if self.shows().explanations { self.facts.votes(node) } else { None };
+        match tally {
+            Some(tally) => self.count(tally),
+            None => Count { counted: node.votes(), voters: None, new_voters: None },
+        }
+    }
+
+    /// Whom a server has voted for, until it knows the term's leader and no candidate of that term is left. The vote of a
+    /// candidate or a leader is omitted, because it is always for itself.
+    pub(crate) fn open_vote(&self, node: NodeView<'_>) -> Option<NodeId> {
+        if matches!(node.role(), Some(Role::Candidate | Role::Leader)) {
+            return None;
+        }
+        let HardState { term, vote } = node.hard_state();
+        let is_candidate = |other: NodeView<'_>| {
+            other.role() == Some(Role::Candidate) && other.hard_state().term == term
+        };
+        let is_election_open =
+            (node.is_up() && node.leader().is_none()) || self.seen_nodes().any(is_candidate);
+        if is_election_open { vote } else { None }
+    }
+
+    fn fate_of_vote(&self, voter: NodeView<'_>, candidate: NodeId) -> Option<VoteFate> {
+        let term = voter.hard_state().term;
+        let candidate = self.cluster.node(candidate).filter(|node| {
+            node.hard_state().term == term
+                && matches!(node.role(), Some(Role::Candidate | Role::Leader))
+        })?;
+        let carries_vote = |envelope: &Envelope| {
+            (envelope.from, envelope.to, envelope.term) == (voter.id(), candidate.id(), term)
+                && grants_vote(&envelope.message)
+        };
+        let in_flight = self.cluster.messages_in_flight().map(|flight| &flight.envelope);
+        Some(if candidate.votes().contains(voter.id()) {
+            VoteFate::Counted
+        } else if in_flight.chain(voter.outbox()).any(carries_vote) {
+            VoteFate::OnItsWay
+        } else {
+            VoteFate::Missing
+        })
+    }
+
+    fn followers(&self, leader: NodeView<'_>) -> Vec<FollowerProgress> {
+        let others = self.cluster.nodes().map(NodeView::id).filter(|id| *id != leader.id());
+        let progress = |follower| {
+            let progress = leader.progress(follower)?;
+            let (next_index, match_index) = (progress.next_index, progress.match_index);
+            Some(FollowerProgress { follower, next_index, match_index })
+        };
+        others.filter_map(progress).collect()
+    }
+}
