@@ -4,6 +4,8 @@ use crate::support::window::blank_app;
 use crate::support::window::frame_text::blank;
 use crate::support::window::scenarios::{TWO_LEADERS, VIEWS, after};
 use granary::tui::screen::draw::draw;
+use granary::tui::screen::panes::PANES;
+use granary::tui::state::Pane;
 use std::collections::BTreeSet;
 
 #[test]
@@ -22,6 +24,49 @@ fn a_session_restores_the_focus_of_every_pane() {
     }
     let expected = ["Network", "Server", "States", "Time", "Why", "logs", "store"];
     assert_eq!(Vec::from_iter(names), expected);
+}
+
+/// What saved runs call each pane that can have the focus.
+const STORED_PANES: [(Pane, &str); 7] = [
+    (Pane::Logs, "Servers and logs"),
+    (Pane::Network, "Network"),
+    (Pane::Time, "Time"),
+    (Pane::States, "States"),
+    (Pane::Why, "Why"),
+    (Pane::Server, "Server"),
+    (Pane::Store, "Clients and store"),
+];
+
+#[test]
+fn a_session_stores_each_pane_under_its_fixed_name() {
+    let panes = PANES.iter().map(|row| row.pane).filter(|pane| pane.can_have_focus());
+    assert_eq!(panes.collect::<Vec<_>>(), STORED_PANES.map(|(pane, _)| pane));
+    for (pane, name) in STORED_PANES {
+        let mut app = blank_app();
+        app.ui.selection.focus_pane(pane);
+        assert_eq!(app.focus_words(), format!("s1 leader newest {name}"));
+    }
+}
+
+#[test]
+fn the_name_that_any_release_stored_restores_its_pane() {
+    let earlier = [(Pane::Logs, "Nodes and logs"), (Pane::States, "states more Time")];
+    for (pane, name) in STORED_PANES.into_iter().chain(earlier) {
+        let mut app = blank_app();
+        app.ui.selection.focus_pane(if pane == Pane::Why { Pane::Logs } else { Pane::Why });
+        app.restore_focus(&format!("s1 leader {name}"));
+        assert_eq!(app.ui.selection.focused_pane(), pane, "{name}");
+    }
+}
+
+#[test]
+fn an_unknown_name_or_that_of_an_overlay_leaves_the_focus_alone() {
+    for name in ["Variables", "Now", "Store", "Help", "Lessons and plays"] {
+        let mut app = blank_app();
+        app.ui.selection.focus_pane(Pane::Why);
+        app.restore_focus(&format!("s1 {name}"));
+        assert_eq!(app.ui.selection.focused_pane(), Pane::Why, "{name}");
+    }
 }
 
 #[test]

@@ -1,10 +1,19 @@
 //! Converts the selection and the focus to and from the words that a session file stores.
 
 use crate::sim::play::names::node_word;
-use crate::tui::screen::panes::PANES;
 use crate::tui::state::{App, DiagramChoice, Pane, Scene};
 use std::fmt::Write;
 
+/// What a session file calls each pane that can have the focus. These names must stay when a pane's title changes.
+const STORED_PANES: [(Pane, &str); 7] = [
+    (Pane::Logs, "Servers and logs"),
+    (Pane::Network, "Network"),
+    (Pane::Time, "Time"),
+    (Pane::States, "States"),
+    (Pane::Why, "Why"),
+    (Pane::Server, "Server"),
+    (Pane::Store, "Clients and store"),
+];
 const FOLLOWS_LEADER: &str = "leader";
 const FOLLOWS_NEWEST: &str = "newest";
 const PRESENTER_VIEW: &str = "large";
@@ -43,13 +52,14 @@ impl App {
             (ui.display.diagram() == DiagramChoice::Hidden, DIAGRAM_HIDDEN),
         ];
         let scenes = SCENES.map(|(scene, word)| (ui.presenter.chosen_scene() == Some(scene), word));
-        for (is_set, word) in flags.into_iter().chain(scenes) {
+        let panes = STORED_PANES.map(|(pane, name)| (ui.selection.focused_pane() == pane, name));
+        for (is_set, word) in flags.into_iter().chain(scenes).chain(panes) {
             if is_set {
                 words.push(' ');
                 words.push_str(word);
             }
         }
-        words + " " + ui.selection.focused_pane().name()
+        words
     }
 
     /// Restores the focus from the output of [`Self::focus_words`]. Ignores an empty string and unknown words.
@@ -77,12 +87,8 @@ impl App {
         if let Some(node) = words.first().and_then(|word| node_word(word)) {
             ui.selection.move_to(node);
         }
-        // Overlays cannot have the focus.
-        if let Some(last_word) = words.last()
-            && let Some(row) =
-                PANES.iter().find(|row| row.pane.can_have_focus() && row.name.ends_with(last_word))
-        {
-            ui.selection.focus_pane(row.pane);
+        if let Some(pane) = words.last().and_then(|word| stored_pane(word)) {
+            ui.selection.focus_pane(pane);
         }
         if ui.selection.focused_pane() == Pane::Store {
             ui.show_stores(true);
@@ -101,4 +107,10 @@ impl App {
             DiagramChoice::Automatic
         });
     }
+}
+
+/// The pane whose stored name ends in this word. Only that word counts, because early releases wrote `Nodes and logs`.
+fn stored_pane(last_word: &str) -> Option<Pane> {
+    let found = STORED_PANES.iter().find(|(_, name)| name.rsplit(' ').next() == Some(last_word));
+    found.map(|(pane, _)| *pane)
 }
