@@ -1,10 +1,14 @@
 // Follows links, changes the address, and goes back. No run may be lost on the way. `student.js` lends the browser.
 const { writeFileSync } = require('fs');
+const { readClock, showsTick } = require('./look.js');
 
 async function changeAddresses({ url, folder, open, loadAgain, evaluate, press, drop, screen, until, sees }) {
   const type = async (...keys) => { for (const key of keys) await press(key); };
   const goTo = hash => evaluate(`void (location.hash = ${JSON.stringify(hash)})`);
-  const seesOwnRun = what => until(what, async () => /tick +2[^]*DOWN/.test(await screen()));
+  const seesOwnRun = what => until(what, async () => {
+    const shown = await screen();
+    return showsTick(shown, 2) && shown.includes('DOWN');
+  });
 
   await open('about:blank');
   await open(url);
@@ -60,7 +64,10 @@ async function changeAddresses({ url, folder, open, loadAgain, evaluate, press, 
   await sees('a lesson opens after chaos', '2 First election');
   await open(`${url}#chaos`);
   await loadAgain();
-  await until('it stays without chaos', async () => /PAUSED[^]*2 First election/.test(await screen()));
+  await until('it stays without chaos', async () => {
+    const shown = await screen();
+    return readClock(shown)?.isPaused && shown.includes('2 First election');
+  });
 }
 
 module.exports = { changeAddresses };

@@ -2,6 +2,7 @@
 const { closeSync, existsSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeFileSync } = require('fs');
 const { createServer } = require('http');
 const { join } = require('path');
+const { showsTick } = require('./look.js');
 
 const line = object => JSON.stringify(object) + '\n';
 const starts = [1, 2, 3].map(node => line({ raft: 'start', node })).join('');
@@ -98,7 +99,7 @@ async function judgeTraces({ url, folder, open, evaluate, press, drop, until, se
 }
 
 /** Has the traces that `judgeTraces` has made judged, without a mouse. */
-async function judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, until, sees }) {
+async function judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, screen, until, sees }) {
   const isFocused = (what, words) => until(what, () => evaluate(`document.activeElement.matches('dialog[open] button')
     && document.activeElement.textContent === ${JSON.stringify(words)}`));
   await open('about:blank');
@@ -110,7 +111,7 @@ async function judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, un
   writeFileSync(join(folder, 'faulty.play'), 'cluster 2\nelct s1');
   await chooseFiles('Enter', join(folder, 'faulty.play'));
   await sees('a play with an error is refused', 'did you mean `elect`?');
-  await sees('the run stays', 'tick    3');
+  await until('the run stays', async () => showsTick(await screen(), 3));
 
   await press('Ctrl-O');
   await chooseFiles('Enter', join(folder, 'votes.log'));
@@ -127,7 +128,7 @@ async function judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, un
   await press('Enter');
   await sees('Enter opens that', 'No broken rule is proved');
   await press('q');
-  await sees('the run is still there', 'tick    3');
+  await until('the run is still there', async () => showsTick(await screen(), 3));
 
   await open('about:blank');
   await open(`${url}#judge`);

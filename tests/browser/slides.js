@@ -2,6 +2,7 @@
 // them. The rest needs Chromium's protocol.
 const { existsSync, readFileSync } = require('fs');
 const { inflateSync } = require('zlib');
+const { readClock } = require('./look.js');
 
 const TITLE = '</title><script>window.hacked=1</script>';
 const NOTE = `"'><img src=x onerror=window.hacked=1> &lt; 100%25 #1 ä`;
@@ -21,14 +22,16 @@ function pageCount(base64) {
   return [pdf, ...streams].join().match(/\/Type\s*\/Page\b/g).length;
 }
 
-async function useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, until, sees }) {
+async function useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, screen, until, sees }) {
   await open('about:blank');
   await open(`${url}#play=${encodeURIComponent('cluster 3')}`);
   await sees('a new cluster opens', 'no leader');
-  for (const [key, words] of [['n', 'starts an election'], ['n', 'vote for s'], ['n', 'leads term 1'], ['N', 'IN PAST']]) {
+  for (const [key, words] of [['n', 'starts an election'], ['n', 'vote for s'], ['n', 'leads term 1']]) {
     await press(key);
     await sees(`${key} goes to the milestone with "${words}"`, words);
   }
+  await press('N');
+  await until('N goes back in time', async () => readClock(await screen())?.isInPast);
 
   await open('about:blank');
   await open(`${url}#play=${encodeURIComponent(PLAY)}`);

@@ -148,12 +148,12 @@ async function study({ open, loadAgain, evaluate, press, click, touch, tapAt, re
   await evaluate(`(Storage.prototype.setItem = window.setItem, 0)`);
   if (drop) {
     await judgeTraces({ url, folder, open, evaluate, press, drop, until, sees });
-    await judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, until, sees });
+    await judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, screen, until, sees });
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);
   }
   await changeAddresses({ url, folder, open, loadAgain, evaluate, press, drop, screen, until, sees });
-  await useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, until, sees });
+  await useSlides({ url, folder, open, loadAgain, evaluate, press, click, resize, prints, ask, screen, until, sees });
   await open(`${url}#lessons/figure-8`);
   await sees('the page opens again', 'Figure 8');
   if (becomePhone) {

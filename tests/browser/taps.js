@@ -1,4 +1,5 @@
 // Taps twice in quick succession, and beside the keys. Nothing may be scored, skipped or undone. `student.js` lends the browser.
+const { readClock } = require('./look.js');
 
 const GAPS = [50, 100, 150, 250, 400];
 const wait = milliseconds => new Promise(later => setTimeout(later, milliseconds));
@@ -28,7 +29,7 @@ async function tapQuickly({ url, open, evaluate, press, tapAt, ask, resizeToPhon
   const QUESTION = 'do=open practice 41 at page 1';
   const tries = async () => (await evaluate(`localStorage.getItem('granary/course') ?? ''`)).match(/^practice 41 \S+ \S+ (\S+)/m)?.[1];
   const staysOpen = what => until(`${what} leaves the question open`, async () => await tries() === '-' && (await screen()).includes('1 of 16'));
-  const tick = async () => Number((await screen()).match(/tick +(\d+)/)[1]);
+  const tick = async () => readClock(await screen()).tick;
 
   for (const gap of GAPS) {
     await begin(QUESTION, 'n skip');
