@@ -85,7 +85,7 @@ fn the_window_mentions_the_file_at_its_start_and_at_the_prompt() {
     let folder = Folder::with(&[("figure-4.play", OWN), ("figure-8.play", OWN)]);
     let script = format!("cd '{}'; \"$0\" figure-4", folder.path_string(""));
     let mut pty = crate::support::pty::Pty::in_a_shell(&script, &[]);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.wait_for("for your file, write figure-4.play");
     pty.press(":open figure-8\r");
     pty.wait_for("for your file, write figure-8.play");

@@ -1,6 +1,7 @@
 //! Every command reads a text file in the same way, however it was saved.
 
 use crate::support::cli::{Folder, program, run, run_command};
+use crate::support::look::shows_tick;
 use granary::play::parse_play;
 use granary::session::OpenPlay;
 use granary::session::Simulation;
@@ -84,7 +85,7 @@ fn a_session_resumes_in_all_encodings_and_with_trailing_spaces_added_or_removed(
         panic!("it is new")
     };
     let resumed = output_for_all_encodings(&["--print"], &session);
-    assert!(resumed.contains("tick    7"), "{resumed}");
+    assert!(shows_tick(&resumed, 7), "{resumed}");
     for edited in [session.replace('\n', "  \n"), session.replace(" \n", "\n")] {
         assert_eq!(output_for_all_encodings(&["--print"], &edited), resumed, "{edited}");
     }

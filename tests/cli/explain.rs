@@ -134,7 +134,7 @@ fn the_window_opens_on_the_logs() {
 fn keys_come_from_the_terminal_after_logs_from_a_pipe() {
     let mut pty =
         crate::support::pty::Pty::in_a_shell("echo '1:x=3 / 1 / -' | \"$0\" --logs -", &[]);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("sq");
     let end = pty.end();
     assert_eq!(end.code, 0);

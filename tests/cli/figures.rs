@@ -1,6 +1,7 @@
 //! The figures of the Raft paper on the command line.
 
 use crate::support::cli::run;
+use crate::support::look::focused_heading;
 use granary::session::course::figures;
 
 #[test]
@@ -8,14 +9,14 @@ fn every_figure_opens_by_its_name() {
     for number in 1..=figures::COUNT {
         let ran = run(&["--print", &format!("figure-{number}")]);
         assert!(
-            ran.out.contains(&format!("━ Figure {number}: ")),
+            ran.out.contains(&focused_heading(&[&format!("Figure {number}: ")])),
             "{number}: {}{}",
             ran.out,
             ran.err
         );
     }
     assert!(run(&["--print", "Fig. 4"]).out.contains("─ States ─"));
-    assert!(run(&["figure", "7", "--print"]).out.contains("━ Figure 7: "));
+    assert!(run(&["figure", "7", "--print"]).out.contains(&focused_heading(&["Figure 7: "])));
     let ran = run(&["figure-17"]);
     assert!(ran.code == 2 && ran.err.contains("Figures 1 to 16"), "{}", ran.err);
 }

@@ -1,6 +1,7 @@
 //! Options `--print` and `--at`, which print the frame of a chosen moment as text, and the documented JSON records.
 
 use crate::support::cli::{Folder, run, run_with};
+use crate::support::look::ShownClock;
 
 const STORY: &str =
     "elect s1\nflush\nmark elected\ntick 20\nsubmit set x 1 as one\nmark asked\nsettle\n";
@@ -12,9 +13,8 @@ fn frame(words: &[&str]) -> String {
     ran.out
 }
 
-fn tick_of(frame: &str) -> &str {
-    let behind = frame.split_once("tick").expect("the header has the tick").1;
-    behind.split_whitespace().next().expect("a number")
+fn tick_of(frame: &str) -> u64 {
+    ShownClock::of(frame).tick.expect("the tick is not rounded")
 }
 
 #[test]
@@ -37,30 +37,30 @@ fn a_frame_has_the_requested_size() {
 
 #[test]
 fn a_play_opens_at_its_start_and_do_opens_at_its_end() {
-    assert_eq!(tick_of(&frame(&["-"])), "0");
-    assert_eq!(tick_of(&frame(&["-", "--at", "end"])), "20");
-    assert_eq!(tick_of(&frame(&["--do", "tick 7"])), "7");
-    assert_eq!(tick_of(&frame(&["--do", "tick 7", "--at", "start"])), "0");
-    assert_eq!(tick_of(&frame(&[])), "0");
+    assert_eq!(tick_of(&frame(&["-"])), 0);
+    assert_eq!(tick_of(&frame(&["-", "--at", "end"])), 20);
+    assert_eq!(tick_of(&frame(&["--do", "tick 7"])), 7);
+    assert_eq!(tick_of(&frame(&["--do", "tick 7", "--at", "start"])), 0);
+    assert_eq!(tick_of(&frame(&[])), 0);
 }
 
 #[test]
 fn at_accepts_a_mark_a_tick_or_a_line() {
     let elected = frame(&["-", "--at", "elected"]);
     assert!(elected.contains("s1 leads term 1"), "{elected}");
-    assert_eq!(tick_of(&elected), "0");
+    assert_eq!(tick_of(&elected), 0);
     let asked = frame(&["-", "--at", "asked"]);
-    assert_eq!(tick_of(&asked), "20");
+    assert_eq!(tick_of(&asked), 20);
     assert!(asked.contains("x=1"), "the command is in the log: {asked}");
-    for tick in ["1", "13", "20"] {
+    for tick in [1, 13, 20] {
         assert_eq!(tick_of(&frame(&["-", "--at", &format!("tick {tick}")])), tick);
     }
     // `line N` is the moment before that line runs; `tick 20` is on line 4.
-    assert_eq!(tick_of(&frame(&["-", "--at", "line 4"])), "0");
-    assert_eq!(tick_of(&frame(&["-", "--at", "line 5"])), "20");
+    assert_eq!(tick_of(&frame(&["-", "--at", "line 4"])), 0);
+    assert_eq!(tick_of(&frame(&["-", "--at", "line 5"])), 20);
     // Past the end of the play, the clock runs on.
-    assert_eq!(tick_of(&frame(&["-", "--at", "tick 33"])), "33");
-    assert_eq!(tick_of(&frame(&["--at", "tick 9"])), "9");
+    assert_eq!(tick_of(&frame(&["-", "--at", "tick 33"])), 33);
+    assert_eq!(tick_of(&frame(&["--at", "tick 9"])), 9);
 }
 
 #[test]

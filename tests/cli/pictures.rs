@@ -3,6 +3,7 @@
 use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
 use crate::support::environment::{clean_command, temp_folder};
 use crate::support::golden::{LABEL_STYLE, check_picture};
+use crate::support::look::shows_tick;
 use crate::support::process::OutputOrTimeout;
 use crate::support::window::frame_text::text;
 use crate::support::window::live::{LiveWindow, SECOND};
@@ -210,7 +211,7 @@ fn a_long_play_is_recorded_to_its_end() {
     let recording = exported_file("a.cast", &[&play], |_| ());
     assert!(recording.lines().count() < 210, "{}", recording.lines().count());
     let shown = play_recording(&recording).screen().contents();
-    assert!(shown.contains("tick  700") && shown.contains("There."), "{shown}");
+    assert!(shows_tick(&shown, 700) && shown.contains("There."), "{shown}");
 }
 
 #[cfg(target_os = "linux")]

@@ -1,6 +1,7 @@
 //! Every command that reads a file gives the same result if the file comes through a pipe.
 
 use crate::support::cli::{Folder, run};
+use crate::support::look::{ClockState, shows_clock, shows_tick};
 use crate::support::shell::shell;
 use crate::support::window::TestWindow;
 use granary::session::saved::saving::whole_text;
@@ -59,8 +60,10 @@ fn a_pipe_is_read_like_the_file_that_fills_it() {
 #[test]
 fn a_trace_or_a_session_can_be_printed_from_standard_input() {
     let folder = files();
-    for (file, words) in [("trace", "one-vote-per-term"), ("session", "IN PAST tick    5")] {
-        let ran = shell(&folder, &format!("cat {file} | granary-tui - --print"));
-        assert!(ran.out.contains(words), "{}{}", ran.out, ran.err);
-    }
+    let print = |file| shell(&folder, &format!("cat {file} | granary-tui - --print"));
+    let ran = print("trace");
+    assert!(ran.out.contains("one-vote-per-term"), "{}{}", ran.out, ran.err);
+    let ran = print("session");
+    let is_restored = shows_clock(&ran.out, ClockState::InPast) && shows_tick(&ran.out, 5);
+    assert!(is_restored, "{}{}", ran.out, ran.err);
 }

@@ -3,6 +3,7 @@
 use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, run};
 use crate::support::effort::short_or_long;
 use crate::support::lectures::lecture_names;
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{CONFLICT, after, chaos};
 use crate::support::window::sessions::write_session;
@@ -105,7 +106,7 @@ fn assert_is_readable(html: &str, source: &str) {
                 "{drawn}"
             );
         }
-        for leftover in ["IN PAST", "Y returns", "`"] {
+        for leftover in [ClockState::InPast.label(), "Y returns", "`"] {
             assert!(!slide.shows(leftover) && !text.contains(leftover), "{slide:?}");
         }
     }

@@ -1,6 +1,7 @@
 //! `backup` of a running cluster, and `restore`.
 
 use crate::support::environment::clean_command;
+use crate::support::look::shows_tick;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, signal};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{self, Answer, Connection, Endpoint};
@@ -379,9 +380,11 @@ fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() 
     let beside = |name| cluster.data_dir().with_file_name(name);
     fs::write(beside("restore.play"), "cluster 3\ntick 7\n").expect("it can be written");
     std::os::unix::fs::symlink(cluster.data_dir(), beside("backup")).expect("a link can be made");
+    for words in ["restore --print --at end", "--print restore --at end"] {
+        let (code, said) = cluster.run_in_parent_dir(words);
+        assert!(code == 0 && shows_tick(&said, 7), "{words}: {code}: {said}");
+    }
     let screens = [
-        ("restore --print --at end", 0, "tick    7"),
-        ("--print restore --at end", 0, "tick    7"),
         ("restore --from 5 --print", 2, "this play has no chapters"),
         ("restore --print --size 3", 2, "expected columns and lines"),
         ("restore", 2, "not a terminal"),

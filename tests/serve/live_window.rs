@@ -1,5 +1,6 @@
 //! What the live window and `members` say after a stop, a kill, an addition and a removal.
 
+use crate::support::look::without_margin;
 use crate::support::pty::Pty;
 use crate::support::servers::cluster::{Cluster, PROGRAM, free_address};
 use crate::support::servers::redis::Answer;
@@ -38,7 +39,7 @@ fn assert_lacks(frame: &str, texts: &[&str]) {
 
 /// The words in a server's row of the Servers pane, from its role on.
 fn server_row(frame: &str, server: usize) -> Vec<&str> {
-    let mut rows = frame.lines().map(|row| row.trim_start_matches([' ', '▌']));
+    let mut rows = frame.lines().map(without_margin);
     let row = rows.find(|row| row.starts_with(&format!("s{server} "))).expect("it has a row");
     row.split('│').next().unwrap_or_default().split_whitespace().skip(2).collect()
 }

@@ -1,6 +1,7 @@
 //! Reads the servers' cards in the Network pane. The frame must have no colours, so that each row of a card is in brackets.
 //! The mark of the selection replaces the first bracket.
 
+use crate::support::look::MARK;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Modifier;
@@ -53,7 +54,7 @@ fn card_of(rows: &[Vec<char>], server: usize) -> Option<Card> {
     let between_brackets = |x: usize, y: usize| {
         let (_, rest) = rows.get(y)?[x..]
             .split_first()
-            .filter(|(first, _)| matches!(first, '[' | '▌' | '>'))?;
+            .filter(|(first, _)| matches!(**first, '[' | MARK | '>'))?;
         let length = rest.iter().position(|sign| "[]".contains(*sign))?;
         if rest[length] != ']' {
             return None;

@@ -12,6 +12,8 @@ pub mod golden;
 pub mod lectures;
 pub mod left_out;
 pub mod lines;
+#[cfg(not(unix))]
+pub mod look;
 pub mod loops;
 pub mod play_files;
 pub mod practice;
@@ -26,3 +28,6 @@ pub mod shell;
 pub mod terminal_emulator;
 pub mod wait;
 pub mod window;
+
+#[cfg(unix)]
+pub use pty::look;

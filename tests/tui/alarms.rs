@@ -1,6 +1,7 @@
 //! Alarms and the rulebook: a violation pauses the run once, is explained, and offers the last good moment.
 
 use crate::support::effort::short_or_long;
+use crate::support::look::FOCUS_RULE;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::open_answers;
@@ -246,7 +247,10 @@ fn the_rulebook_lists_every_rule_and_switches_rules_off_and_on() {
         }
         window.keys("Down");
     }
-    window.sees("this is the end").sees("━ All others ━").misses("▾");
+    window
+        .sees("this is the end")
+        .sees(&format!("{FOCUS_RULE} All others {FOCUS_RULE}"))
+        .misses("▾");
     window.keys("Esc ! b").sees("1 rule off").sees("✗ A server has one vote in each term");
     assert!(!window.view().rules().is_on(RuleName::OneVotePerTerm));
     assert_eq!(overlay(&window), Some(Pane::Rules));
@@ -273,7 +277,7 @@ fn every_rule_opens_its_play_and_u_goes_back() {
         assert!(window.app.simulation.play().is_none());
         assert_eq!(window.app.simulation.history().here(), here);
     }
-    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Logs);
+    assert_eq!(window.focused_pane(), Pane::Logs);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The basic Raft scenarios, driven by keys: an election, a commit, a crash and a partition.
 
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::elected;
 use granary::ids::{Index, NodeId, Term};
@@ -8,7 +9,10 @@ use granary::node::Role;
 #[test]
 fn a_leader_is_elected_one_message_at_a_time() {
     let mut window = TestWindow::of(5);
-    window.sees("PAUSED").sees("There is no leader yet").sees("s2 is due first, in 12 ticks");
+    window
+        .assert_clock(ClockState::Paused)
+        .sees("There is no leader yet")
+        .sees("s2 is due first, in 12 ticks");
     window.keys("t").sees("s1 has 1 of 5 votes");
     assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"), "{}", window.row("s1"));
     let mut had = 1;

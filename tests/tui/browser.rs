@@ -4,6 +4,7 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::lectures::lecture_names;
+use crate::support::look::shows_tick;
 use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
@@ -168,6 +169,13 @@ impl Tab {
         assert!(screen.contains(words), "no `{words}` on:\n{screen}");
         self
     }
+
+    #[track_caller]
+    fn sees_tick(&self, tick: u64) -> &Self {
+        let screen = self.screen();
+        assert!(shows_tick(&screen, tick), "not at tick {tick}:\n{screen}");
+        self
+    }
 }
 
 const PGDN: &str = "\x1b[6~";
@@ -280,19 +288,19 @@ fn the_animation_to_a_text_shows_the_ticks_on_the_way_and_is_brief() {
         assert!(tab.page.0.borrow().now - began_at < 4_000_000);
         wait = tab.window.take_turn(b"");
     }
-    assert!(frames.iter().any(|frame| frame.contains("tick    2")));
-    tab.sees("tick    5");
+    assert!(frames.iter().any(|frame| shows_tick(frame, 2)));
+    tab.sees_tick(5);
 }
 
 /// No key is needed for the frames to update.
 #[test]
 fn a_clock_running_in_the_past_is_drawn() {
     let mut tab = Tab::open("");
-    tab.press(&["s"; 90]).press(&["b"; 90]).sees("tick    0");
+    tab.press(&["s"; 90]).press(&["b"; 90]).sees_tick(0);
     tab.press(&[" "]);
     let now = tab.window.app.simulation.view().now().0;
     assert!((5..90).contains(&now), "it is still in the past: {now}");
-    tab.sees(&format!("tick {now:4}"));
+    tab.sees_tick(now);
 }
 
 #[test]
@@ -313,11 +321,11 @@ fn a_run_survives_repeated_reloads() {
     let mut tab = Tab::open("");
     tab.press(&["s", "s", "4", "x"]);
     let once = tab.load_again("");
-    once.sees("tick    2").sees("✗ DOWN");
+    once.sees_tick(2).sees("✗ DOWN");
     assert_eq!(once.window.app.ui.selection.server().0, 4);
     // Nothing has happened since the reload, so the stored run must still be there.
     let mut twice = once.load_again("");
-    twice.press(&["s"]).sees("tick    3").sees("✗ DOWN");
+    twice.press(&["s"]).sees_tick(3).sees("✗ DOWN");
 }
 
 #[test]
@@ -327,7 +335,7 @@ fn a_saved_run_can_be_opened_on_the_page() {
         .sees("saved as 5-servers-tick-1.play; to open it, drop it on this page");
     let (name, text) = tab.page.0.borrow().saved[0].clone();
     assert_eq!(name, "5-servers-tick-1.play");
-    Tab::open(&format!("play={text}")).press(&["."]).sees("tick    1");
+    Tab::open(&format!("play={text}")).press(&["."]).sees_tick(1);
     tab.press(&["W", "a/b.play\r"]).sees("the browser chooses the folder");
 }
 
@@ -563,7 +571,7 @@ fn a_run_that_was_set_aside_survives_a_reload() {
     for tab in [&mut tab, &mut reloaded] {
         tab.press(&["L", "u"]).sees("✗ DOWN");
         tab.press(&["s"]);
-        tab.load_again("").sees("tick    4").sees("✗ DOWN");
+        tab.load_again("").sees_tick(4).sees("✗ DOWN");
     }
 }
 
@@ -574,7 +582,7 @@ fn a_message_leaves_the_keys_in_the_bottom_line() {
     let screen = tab.screen();
     let column =
         screen.lines().last().and_then(|line| line.find("s tick")).expect("the keys are shown");
-    tab.press(&[&format!("\x1b[<0;{};{}M", column + 1, SIZE.1)]).sees("tick    1");
+    tab.press(&[&format!("\x1b[<0;{};{}M", column + 1, SIZE.1)]).sees_tick(1);
 }
 
 #[test]

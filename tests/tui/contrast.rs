@@ -1,6 +1,7 @@
 //! Text and fills can be seen in every theme, with the default colours of real terminals.
 
 use crate::support::colors::{TERMINALS, Terminal, XTERM, rgb};
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{CONFLICT, SAME_MOMENT, VIEWS, after};
 use granary::ids::Term;
@@ -244,7 +245,7 @@ fn only_the_subject_has_the_strongest_style() {
             let cell = &window.frame()[position];
             (cell.bg, cell.modifier)
         };
-        let calm = [look_of("PAUSED"), look_of("CANDIDATE"), look_of("n] next")];
+        let calm = [look_of(ClockState::Paused.label()), look_of("CANDIDATE"), look_of("n] next")];
         for (background, modifier) in calm {
             let is_block = Some(background) == theme.ask().bg;
             assert!(!is_block && !modifier.contains(Modifier::REVERSED), "{name}: {calm:?}");

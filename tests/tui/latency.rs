@@ -1,5 +1,6 @@
 //! Latency in the window: the top line, the menu, the prompt's advice, Now, `w`, `n` and the client line.
 
+use crate::support::look::{ClockState, shows_clock};
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::{after, pipelined_after};
@@ -34,7 +35,7 @@ fn the_top_line_names_the_slow_links() {
         ("latency s3 5; add s6", "latency 1245│3 +5"),
     ] {
         let top = top_line(&mut after(5, &format!("elect s1; settle; {line}")).sized(120, 30));
-        assert!(top.contains(name) && !top.contains("SLOW"), "{line}: {top}");
+        assert!(top.contains(name) && !shows_clock(&top, ClockState::Slowed), "{line}: {top}");
     }
     let mut pipelined = pipelined_after(3, "elect s1; settle; latency s2 4");
     assert!(top_line(&mut pipelined).contains("latency s2 +4"), "{}", pipelined.shown());

@@ -1,5 +1,6 @@
 //! The action menu and the lists: which rows they have, and that a row does what it says, keeps its place, and has room.
 
+use crate::support::look::focused_heading;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::first_task;
 use crate::support::window::overlays::choose_from_menu;
@@ -134,13 +135,18 @@ fn the_menu_reads_transfers_and_takes_snapshots() {
 #[test]
 fn the_first_page_of_the_menu_lists_the_actions_without_a_key() {
     let mut window = with_stored_key();
-    window.keys("2 A").sees("Actions ━ s2");
+    window.keys("2 A").sees(&focused_heading(&["Actions", "s2"]));
     for words in
         ["read a key", "take a snapshot", "transfer leadership", "remove it", "add a new server"]
     {
         window.sees(words);
     }
-    window.keys("3").sees("Actions ━ s3").keys("x").misses("Actions").sees("s3  ✗ DOWN");
+    window
+        .keys("3")
+        .sees(&focused_heading(&["Actions", "s3"]))
+        .keys("x")
+        .misses("Actions")
+        .sees("s3  ✗ DOWN");
     window.keys("A").sees("Restart the selected server").sees("(s3 is down)");
 }
 

@@ -1,6 +1,7 @@
 //! The README's keys and examples. The keys are read from it, and pressed in a new window.
 
 use crate::cli::manual::example;
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::ids::{Index, NodeId, Term};
@@ -94,7 +95,7 @@ fn the_keys_in_its_table_do_what_it_says() {
     let mut window = TestWindow::of(5);
     assert!(window.keys(key_to("run")).app.ui.clock.is_running());
     assert!(!window.keys(key_to("run")).app.ui.clock.is_running());
-    window.keys(key_to("advance")).sees("tick    1");
+    window.keys(key_to("advance")).assert_tick(1);
     window.keys("1").keys(key_to("time out")).sees("CANDIDATE");
     window.keys(key_to("step")).sees("s2 votes for s1").misses("s3 votes for s1");
     window.keys("s s s s").keys(key_to("submit")).keys("city=Oslo Enter s s").sees("ok after");
@@ -102,7 +103,7 @@ fn the_keys_in_its_table_do_what_it_says() {
     window.keys(key_to("restart")).sees("5 of 5 connected");
     window.keys(key_to("split")).keys("14|235 Enter").sees("split 14│235");
     window.keys(key_to("heal")).sees("5 of 5 connected");
-    window.keys(key_to("go back")).sees("IN PAST");
+    window.keys(key_to("go back")).assert_clock(ClockState::InPast);
     assert!(window.keys(key_to("projector")).app.ui.display.presents());
     TestWindow::of(5).keys(key_to("list")).sees("What a log is for");
     TestWindow::of(5).keys(&[key_to("next"); 3].join(" ")).sees("s2 leads term 1");

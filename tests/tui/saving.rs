@@ -1,6 +1,7 @@
 //! Saving a run: its formats, the suggested name, and the save list.
 
 use crate::support::cli::Folder;
+use crate::support::look::shows_tick;
 use crate::support::shell::shell;
 use crate::support::window::TestWindow;
 use crate::support::window::live::FakeScreen;
@@ -164,7 +165,7 @@ fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
     let shown = crate::support::terminal_emulator::emulate(written.as_bytes(), (80, 24))
         .screen()
         .contents();
-    assert!(shown.contains("s1  ✗ DOWN") && shown.contains("tick   15"), "{shown}");
+    assert!(shown.contains("s1  ✗ DOWN") && shows_tick(&shown, 15), "{shown}");
     assert!(before > 4.0, "a frame a tick: {before}");
 }
 

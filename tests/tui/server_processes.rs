@@ -1,5 +1,6 @@
 //! The window attached to server processes: their status in the header, and returning to the live view.
 
+use crate::support::look::{ClockState, ShownClock, shows_clock, shows_tick};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
@@ -31,10 +32,8 @@ fn deliver_news(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWin
 #[test]
 fn the_header_names_silent_servers_and_missing_records() {
     let mut window = following();
-    deliver_news(&mut window, 5, News::default())
-        .sees(" LIVE ")
-        .sees("   25 ")
-        .misses("silent for");
+    let shown = deliver_news(&mut window, 5, News::default()).misses("silent for").shown();
+    assert!(shows_clock(&shown, ClockState::Live) && shows_tick(&shown, 25), "{shown}");
     let silent = vec![(NodeId(3), 3)];
     deliver_news(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 silent for 3 s");
     let silent = vec![(NodeId(3), 400), (NodeId(1), 130)];
@@ -43,16 +42,20 @@ fn the_header_names_silent_servers_and_missing_records() {
     let missing = Some((NodeId(2), 4));
     deliver_news(&mut window, 1, News { missing, ..News::default() })
         .sees("‖ no record of s2 for 4 s");
-    deliver_news(&mut window, 1, News { is_over: true, ..News::default() }).misses(" LIVE ");
+    let shown = deliver_news(&mut window, 1, News { is_over: true, ..News::default() }).shown();
+    assert_ne!(ShownClock::of(&shown).state, ClockState::Live);
 }
 
 #[test]
 fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
     let mut window = following();
-    deliver_news(&mut window, 5, News::default()).keys("b b b").sees("IN PAST").sees("End live");
+    deliver_news(&mut window, 5, News::default())
+        .keys("b b b")
+        .assert_clock(ClockState::InPast)
+        .sees("End live");
     deliver_news(&mut window, 7, News::default()).sees("7 to come").misses("SIMULATED");
     // A list has the focus, so End moves its cursor instead.
-    window.keys("B End").sees("IN PAST").keys("Esc");
+    window.keys("B End").assert_clock(ClockState::InPast).keys("Esc");
     window
         .keys("x")
         .sees("SIMULATED from tick 22  7 to come")
@@ -60,11 +63,17 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
         .misses("clock runs fast");
     window.keys("s s s");
     window.keys("End");
-    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ").misses("SIMULATED");
+    deliver_news(&mut window, 1, News::default())
+        .assert_clock(ClockState::Live)
+        .assert_tick(33)
+        .misses("SIMULATED");
     // Acting at the live moment starts a branch too.
-    window.keys("x").sees("SIMULATED from tick 33").misses(" LIVE ");
+    window.keys("x").sees("SIMULATED from tick 33").assert_clock_is_not(ClockState::Live);
     window.keys("End");
-    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   34 ").misses("SIMULATED");
+    deliver_news(&mut window, 1, News::default())
+        .assert_clock(ClockState::Live)
+        .assert_tick(34)
+        .misses("SIMULATED");
 }
 
 #[test]
@@ -76,7 +85,7 @@ fn a_return_to_the_mark_keeps_what_the_servers_did_and_not_what_was_tried() {
         assert_eq!(window.misses("SIMULATED").view().now(), Tick(25));
         assert_eq!(window.app.simulation.is_in_past(), ticks > 0);
         assert!(window.keys("s s s s").view().nodes().all(granary::cluster::NodeView::is_up));
-        deliver_news(window.keys("End"), 1, News::default()).sees(" LIVE ");
+        deliver_news(window.keys("End"), 1, News::default()).assert_clock(ClockState::Live);
         assert_eq!(window.view().now(), Tick(26 + ticks));
     }
 }
@@ -85,10 +94,12 @@ fn a_return_to_the_mark_keeps_what_the_servers_did_and_not_what_was_tried() {
 fn the_live_view_waits_while_the_answers_are_open() {
     let mut window = following();
     deliver_news(&mut window, 5, News::default()).keys("X");
-    deliver_news(&mut window, 7, News::default()).sees("Who can win").misses(" LIVE ");
+    deliver_news(&mut window, 7, News::default())
+        .sees("Who can win")
+        .assert_clock_is_not(ClockState::Live);
     assert_eq!(window.view().now(), Tick(25));
     window.keys("Esc");
-    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ");
+    deliver_news(&mut window, 1, News::default()).assert_clock(ClockState::Live).assert_tick(33);
 }
 
 #[test]
@@ -126,8 +137,8 @@ fn a_stall_detected_later_applies_to_a_branch_that_starts_within_it() {
     let mut window = following();
     let silence = Stall { server: NodeId(3), after: Tick(22), until: Tick(28) };
     deliver_news(&mut window, 10, News { silences: vec![silence], ..News::default() });
-    window.keys("b b b b b").sees("   25 ").misses("silent").keys("1 x").sees("paused");
-    window.keys("End b b b b b b b b b").sees("   21 ").keys("2 x").misses("paused");
+    window.keys("b b b b b").assert_tick(25).misses("silent").keys("1 x").sees("paused");
+    window.keys("End b b b b b b b b b").assert_tick(21).keys("2 x").misses("paused");
 }
 
 #[test]
@@ -142,7 +153,7 @@ fn the_settings_changed_for_a_branch_produce_no_events_after_reopening() {
 fn find_searches_a_simulated_branch_of_the_real_servers() {
     let mut window = following();
     deliver_news(&mut window, 5, News::default()).line("find leader s2");
-    window.sees("SIMULATED from tick 25").misses(" LIVE ");
+    window.sees("SIMULATED from tick 25").assert_clock_is_not(ClockState::Live);
     assert_eq!(window.app.simulation.view().leader(), Some(NodeId(2)));
 }
 

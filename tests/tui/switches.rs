@@ -1,5 +1,6 @@
 //! Features that are switched while the cluster runs: at the prompt, and in the list of rules.
 
+use crate::support::look::{is_in_marked_row, is_marked};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::assert_is_reproduced;
@@ -25,8 +26,7 @@ fn settings(window: &TestWindow) -> NodeSettings {
 fn select<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
     window.keys("! g");
     for _ in 0..2 * RULES.len() {
-        let shown = window.shown();
-        if shown.lines().any(|line| line.split('▌').skip(1).any(|rest| rest.contains(words))) {
+        if is_in_marked_row(&window.shown(), words) {
             return window;
         }
         window.keys("Down");
@@ -142,7 +142,7 @@ fn b_switches_each_feature_on_and_off() {
         let was_ticked = select(&mut window, name).shown().contains(&format!("✓ {name}"));
         window.sees(if was_ticked { "switch off" } else { "switch on" });
         assert_ne!(settings(window.keys("b")), NodeSettings::default(), "{name}");
-        assert_eq!(window.shown().contains(&format!("▌✓ {name}")), !was_ticked, "{name}");
+        assert_eq!(is_marked(&window.shown(), &format!("✓ {name}")), !was_ticked, "{name}");
         assert_eq!(settings(window.keys("b")), NodeSettings::default(), "{name}");
         assert!(window.keys("Enter").app.simulation.play().is_some(), "{name} has a play");
     }

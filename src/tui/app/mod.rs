@@ -56,6 +56,11 @@ impl App {
         self.view_of(&self.simulation)
     }
 
+    /// Whether the user has gone back in time.
+    pub fn has_gone_back(&self) -> bool {
+        self.view().has_gone_back()
+    }
+
     /// A view of another simulation, as this window would show it.
     pub fn view_of<'a>(&'a self, simulation: &'a Simulation) -> View<'a> {
         View::new(self, simulation, &PANES, &bindings::KEYMAP, layers::LAYERS)

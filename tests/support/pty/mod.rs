@@ -4,6 +4,9 @@
 //! and `stats` inspects the running process.
 
 mod end;
+// Declared here, because a benchmark includes this folder without the other helpers.
+#[path = "../look.rs"]
+pub mod look;
 pub mod stats;
 
 pub use super::environment::PROGRAM;
@@ -12,6 +15,7 @@ pub use stats::ProcessStats;
 
 use super::environment::{self, clean_command};
 use super::wait::{self, Deadline, with_timeout};
+use look::{ClockState, ShownClock, shows_clock, shows_tick};
 use portable_pty::{CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use std::ffi::OsStr;
 use std::io::{Read, Write};
@@ -69,7 +73,7 @@ impl Pty {
     pub fn opened(words: &[&str]) -> Self {
         let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
         let mut pty = Self::open_with(80, 24, &command, &[]);
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         pty
     }
 
@@ -160,11 +164,7 @@ impl Pty {
 
     /// The tick that the header shows.
     pub fn tick(&self) -> u64 {
-        let shown = self.shown();
-        let rest = shown.split_once("tick").map(|(_, rest)| rest);
-        let number = rest.and_then(|rest| rest.split_whitespace().next());
-        let number = number.and_then(|number| number.trim_end_matches('+').parse().ok());
-        number.unwrap_or_else(|| panic!("no tick is shown:\n{shown}"))
+        ShownClock::of(&self.shown()).tick.expect("the tick is not rounded")
     }
 
     /// Clears the emulated screen, so that only new output shows.
@@ -178,11 +178,40 @@ impl Pty {
         self.wait_until(text, |screen| screen.contents().contains(text));
     }
 
+    /// Waits until the window is up: the alternate screen has a complete frame, whatever that shows. An earlier frame
+    /// counts too, so use [`Self::redraw`] to wait for a new one.
+    #[track_caller]
+    pub fn wait_for_window(&mut self) {
+        self.wait("the window", |pty| pty.screen().alternate_screen() && pty.is_frame_complete());
+    }
+
     /// Waits for a complete frame that shows `text`, and returns it.
     #[track_caller]
     pub fn wait_for_frame(&mut self, text: &str) -> String {
-        self.wait(text, |pty| pty.written.ends_with(FRAME_END) && pty.shown().contains(text));
+        self.wait_for_frame_where(text, |shown| shown.contains(text))
+    }
+
+    /// Waits for a complete frame whose clock is in this state, and returns it.
+    #[track_caller]
+    pub fn wait_for_clock(&mut self, state: ClockState) -> String {
+        self.wait_for_frame_where(&format!("{state:?}"), |shown| shows_clock(shown, state))
+    }
+
+    /// Waits for a complete frame in which `tick` is over, and the next one has not begun.
+    #[track_caller]
+    pub fn wait_for_tick(&mut self, tick: u64) {
+        self.wait_for_frame_where(&format!("tick {tick}"), |shown| shows_tick(shown, tick));
+    }
+
+    /// Waits for a complete frame whose text satisfies the condition, and returns it.
+    #[track_caller]
+    pub fn wait_for_frame_where(&mut self, name: &str, condition: impl Fn(&str) -> bool) -> String {
+        self.wait(name, |pty| pty.is_frame_complete() && condition(&pty.shown()));
         self.shown()
+    }
+
+    fn is_frame_complete(&self) -> bool {
+        self.written.ends_with(FRAME_END)
     }
 
     /// Presses Ctrl-L, and waits for the whole frame that follows. By then, the program has read all earlier input.
@@ -202,7 +231,7 @@ impl Pty {
     /// Waits for a frame with a later tick than `tick`. A slow machine skips frames, so no particular tick need appear.
     #[track_caller]
     pub fn wait_for_tick_after(&mut self, tick: u64) {
-        self.wait("a later tick", |pty| pty.written.ends_with(FRAME_END) && pty.tick() > tick);
+        self.wait("a later tick", |pty| pty.is_frame_complete() && pty.tick() > tick);
     }
 
     /// Waits until the screen satisfies the condition. `name` appears in the failure message.

@@ -1,5 +1,6 @@
 //! Frame buffers, and their conversion to text.
 
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 
@@ -29,5 +30,8 @@ pub fn now_lines(buffer: &Buffer) -> Vec<String> {
         return Vec::new();
     };
     let lines = rows.map(|row| row.chars().skip(before.chars().count()).collect::<String>());
-    lines.take_while(|line| !line.starts_with(['─', '━'])).map(|it| it.trim().to_owned()).collect()
+    lines
+        .take_while(|line| !line.starts_with([PLAIN_RULE, FOCUS_RULE]))
+        .map(|it| it.trim().to_owned())
+        .collect()
 }

@@ -1,5 +1,6 @@
 //! Opens lessons at their tasks, and reads the text that they show.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use granary::play::statement::{Instruction, Statement};
 use granary::session::{Page, ShippedPlay, shipped_play};
@@ -10,7 +11,7 @@ pub fn reading_text(window: &mut TestWindow) -> String {
     let area = layout.reading_area.expect("there is a text");
     let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
     let lines: Vec<String> = (area.top() + 1..area.bottom()).map(line).collect();
-    in_one_line(&lines.join(" ").replace('▌', " "))
+    in_one_line(&lines.join(" ").replace(MARK, " "))
 }
 
 pub fn in_one_line(text: &str) -> String {

@@ -12,7 +12,9 @@ pub mod network;
 pub mod overlays;
 pub mod scenarios;
 pub mod sessions;
+pub mod state;
 
+use crate::support::look::{is_marked, without_margin};
 use crate::support::window::frame_text::text;
 use granary::cluster::{ClusterView, Setup};
 use granary::explain::why::Answer;
@@ -269,7 +271,7 @@ impl TestWindow {
     /// The first line of the frame that starts with `words`, ignoring the selection mark.
     pub fn row(&mut self, words: &str) -> String {
         let shown = self.shown();
-        let bare = |line: &&str| line.trim_start_matches(['▌', ' ']).starts_with(words);
+        let bare = |line: &&str| without_margin(line).starts_with(words);
         let found = shown.lines().find(bare);
         found.unwrap_or_else(|| panic!("no row `{words}` on:\n{shown}")).to_owned()
     }
@@ -299,6 +301,24 @@ impl TestWindow {
         let is_there = shown.contains(words) || self.reading_column().contains(words);
         assert!(!is_there, "`{words}` on:\n{shown}");
         self
+    }
+
+    /// Asserts that `words` begin the selected row of a list, or a line of a page's text.
+    #[track_caller]
+    pub fn sees_marked(&mut self, words: &str) -> &mut Self {
+        assert!(self.is_marked(words), "no marked `{words}` on:\n{}", self.shown());
+        self
+    }
+
+    /// The opposite of [`Self::sees_marked`].
+    #[track_caller]
+    pub fn misses_marked(&mut self, words: &str) -> &mut Self {
+        assert!(!self.is_marked(words), "marked `{words}` on:\n{}", self.shown());
+        self
+    }
+
+    fn is_marked(&mut self, words: &str) -> bool {
+        is_marked(&self.shown(), words) || is_marked(&self.reading_column(), words)
     }
 
     /// The text in the help's search field. Fails if the help is closed.

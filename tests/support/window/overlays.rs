@@ -1,5 +1,6 @@
 //! Operates the action menu, and reads the answers to `w`.
 
+use crate::support::look::is_in_marked_row;
 use crate::support::window::TestWindow;
 use granary::explain::why::Answer;
 
@@ -13,9 +14,8 @@ pub fn open_answers(window: &TestWindow) -> String {
 #[track_caller]
 pub fn choose_from_menu<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
     window.keys("A");
-    let is_chosen = |line: &str| line.split('▌').skip(1).any(|rest| rest.contains(words));
     for _ in 0..20 {
-        if window.shown().lines().any(is_chosen) {
+        if is_in_marked_row(&window.shown(), words) {
             return window.keys("Enter");
         }
         window.keys("Down");

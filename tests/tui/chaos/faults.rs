@@ -1,5 +1,6 @@
 //! Chaos: what it does, at what pace, and how it gets along with the user.
 
+use crate::support::look::ClockState;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
@@ -164,7 +165,12 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
 #[test]
 fn the_prompt_and_the_menu_turn_it_on_and_off() {
     let mut window = TestWindow::of(5);
-    window.line("chaos").sees("CHAOS").sees("RUN").line("Chaos OFF").misses("CHAOS");
+    window
+        .line("chaos")
+        .sees("CHAOS")
+        .assert_clock(ClockState::Running)
+        .line("Chaos OFF")
+        .misses("CHAOS");
     window.pass_ticks(60);
     assert_eq!(window.view().last_request().0, 0);
     window

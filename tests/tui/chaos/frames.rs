@@ -2,6 +2,7 @@
 
 use crate::support::card_reader::{Card, cards_in};
 use crate::support::effort::short_or_long;
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::chaos;
 use crate::tui::network::regions::{Picture, is_line, split};
@@ -23,8 +24,9 @@ impl Frame {
     /// The row of a pane's heading, and the column at which it begins.
     fn corner(&self, title: &str) -> Option<(usize, usize)> {
         let title: Vec<_> = format!(" {title} ").chars().collect();
-        let is_heading =
-            |cells: &[char]| matches!(cells[0], '─' | '━' | '┬') && cells[1..] == title;
+        let is_heading = |cells: &[char]| {
+            matches!(cells[0], PLAIN_RULE | FOCUS_RULE | '┬') && cells[1..] == title
+        };
         self.rows
             .iter()
             .enumerate()

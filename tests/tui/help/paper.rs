@@ -1,5 +1,6 @@
 //! The Raft paper in the window: its figures in the list of plays, and its figures, sections and terms in the help's search.
 
+use crate::support::look::focused_heading;
 use crate::support::window::TestWindow;
 use granary::session::course::figures;
 use granary::tui::state::LoopRequest;
@@ -43,7 +44,7 @@ fn the_help_command_and_a_search_in_a_list_find_parts_of_the_paper() {
         ("L / matchIndex", "figure-2"),
     ] {
         let mut window = TestWindow::of(5);
-        window.keys(keys).keys("Enter").sees("━ Help ").keys("Enter");
+        window.keys(keys).keys("Enter").sees(&focused_heading(&["Help "])).keys("Enter");
         assert_eq!(open_name(&window), Some(name), "{keys}");
     }
 }

@@ -1,5 +1,6 @@
 //! Questions in the help: each finds its answer, and no key acts while one is typed.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use granary::ids::{Index, Term};
 use granary::session::shipped_play;
@@ -96,7 +97,7 @@ fn help_with_query(question: &str) -> TestWindow {
 
 /// The line of the help that has the cursor.
 fn selected_line(window: &mut TestWindow) -> String {
-    window.shown().lines().find(|line| line.starts_with('▌')).unwrap_or_default().to_owned()
+    window.shown().lines().find(|line| line.starts_with(MARK)).unwrap_or_default().to_owned()
 }
 
 fn blocks() -> impl Iterator<Item = &'static str> {
@@ -330,7 +331,7 @@ fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
         let mut window = TestWindow::of(5).sized(60, 20);
         window.keys("?").send(&Input::Paste(question.to_owned()));
         let shown = window.shown();
-        let expected = format!("▌{question} {}", text.join(" ").replace("terminal: ", ""));
+        let expected = format!("{MARK}{question} {}", text.join(" ").replace("terminal: ", ""));
         assert!(collapse_whitespace(&shown).contains(&expected), "{shown}");
         for play in plays {
             assert!(shipped_play(&play["play: ".len()..]).is_some(), "{play}");

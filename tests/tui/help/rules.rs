@@ -46,7 +46,7 @@ fn the_name_of_a_rule_leads_to_its_play() {
 #[test]
 fn a_name_that_is_an_ordinary_word_is_explained_before_its_rule() {
     let mut window = searching("majority");
-    window.sees("▌What is a majority").keys("Down Enter");
+    window.sees_marked("What is a majority").keys("Down Enter");
     assert_eq!(open_name(&window), Some("rules/majority"));
 }
 

@@ -1,5 +1,6 @@
 //! The help's search: what it finds, in which order, and what Enter does.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::with_stored_key;
 use granary::ids::NodeId;
@@ -87,7 +88,8 @@ fn a_word_for_an_action_finds_its_key_first() {
         for search in searches.split(',') {
             let shown = with_stored_key().keys("?").keys(&search.replace(' ', " space ")).shown();
             let first = shown.lines().skip_while(|line| !line.contains("Keys for")).nth(1);
-            let selected = first.and_then(|line| line.strip_prefix('▌')?.split_whitespace().next());
+            let selected =
+                first.and_then(|line| line.strip_prefix(MARK)?.split_whitespace().next());
             assert_eq!(selected, Some(key), "{search}:\n{shown}");
         }
     }

@@ -136,24 +136,24 @@ fn tab_cycles_through_the_visible_panes() {
         window.size = size;
         let mut seen = BTreeSet::new();
         for _ in 0..panes {
-            seen.insert(window.app.ui.selection.focused_pane());
+            seen.insert(window.focused_pane());
             window.keys("Tab");
         }
         assert_eq!(seen.len(), panes, "{size:?}");
-        assert_eq!(window.app.ui.selection.focused_pane(), granary::tui::state::Pane::Logs);
+        assert_eq!(window.focused_pane(), granary::tui::state::Pane::Logs);
         window.keys("BackTab Tab");
-        assert_eq!(window.app.ui.selection.focused_pane(), granary::tui::state::Pane::Logs);
+        assert_eq!(window.focused_pane(), granary::tui::state::Pane::Logs);
     }
 }
 
 #[test]
 fn digits_and_movement_keys_select_servers() {
     let mut window = elected();
-    window.keys("4").sees("▌s4").keys("j").sees("▌s5").keys("j");
-    window.sees("this is the end").keys("k k").sees("▌s3");
+    window.keys("4").assert_selected(4).keys("j").assert_selected(5).keys("j");
+    window.sees("this is the end").keys("k k").assert_selected(3);
     window.keys("9");
     assert_eq!(window.status_line(), "there is no s9: the cluster has 5 servers");
-    window.keys("F").sees("▌s1").keys("F");
+    window.keys("F").assert_selected(1).keys("F");
     assert_eq!(window.status_line(), "the window already follows the leader and the newest events");
 }
 

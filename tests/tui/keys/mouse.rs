@@ -1,8 +1,9 @@
 //! Mouse input: a click selects or presses what it hits, and the wheel scrolls the pane under the pointer.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, elected};
-use granary::ids::NodeId;
+use granary::ids::{Index, NodeId};
 use granary::tui::state::{LoopRequest, Pane};
 use granary::tui::toolkit::input::Input;
 
@@ -15,18 +16,16 @@ fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
 fn a_click_selects_a_server_an_entry_and_a_pane() {
     let mut window = elected();
     window.line("submit set x 5").line("settle");
-    window.click_on("s4  ● follower").sees("▌s4");
-    assert_eq!(window.app.ui.selection.server(), NodeId(4));
+    window.click_on("s4  ● follower").assert_selected(4);
     let (column, row) = window.position_of("s3  ● follower");
     window.send(&Input::Click { column: column + 40, row });
-    assert_eq!(window.app.ui.selection.server(), NodeId(3));
-    assert_eq!(window.app.ui.pane_scroll(Pane::Logs).cursor, 1);
+    assert_eq!(window.assert_selected(3).selected_entry(), Some(Index(2)));
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
     window.click_on("Why");
-    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Why);
+    assert_eq!(window.focused_pane(), Pane::Why);
     let mut window = window.sized(200, 60);
     window.click_on("─ Clients ─");
-    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Store);
+    assert_eq!(window.focused_pane(), Pane::Store);
 }
 
 #[test]
@@ -42,7 +41,7 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
     turn_wheel(&mut window, "Why", true);
-    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Why);
+    assert_eq!(window.focused_pane(), Pane::Why);
     assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before - 3);
     turn_wheel(&mut window, "Why", false);
     assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before);
@@ -83,7 +82,11 @@ fn a_click_selects_an_answer_and_a_second_one_submits_it() {
     window.press_until("PgDn", |it| it.shown().contains("A-C  answer"));
     // The label names no answer.
     window.click_on("answer  n skip").sees("A-C  answer");
-    window.click_on("▌  B  ").misses("your answer").click_on("▌  B ").sees("your answer is B");
+    window
+        .click_on(&format!("{MARK}  B  "))
+        .misses("your answer")
+        .click_on(&format!("{MARK}  B "))
+        .sees("your answer is B");
 }
 
 #[test]

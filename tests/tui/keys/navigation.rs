@@ -13,7 +13,7 @@ use granary::tui::toolkit::scroll::{Extent, Motion, Scroll};
 #[test]
 fn the_start_screen_marks_the_selected_server() {
     let mut window = TestWindow::of(5);
-    window.sees("▌s1").keys("3").sees("▌s3");
+    window.sees_marked("s1").keys("3").sees_marked("s3");
 }
 
 /// The selection follows the leader only until the user acts on a server.

@@ -1,6 +1,7 @@
 //! Where panes go, and how text, numbers and signs are drawn in all of them.
 
 mod borders;
+mod look;
 mod no_repetition;
 mod numbers;
 mod panes;

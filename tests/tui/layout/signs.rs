@@ -1,6 +1,7 @@
 //! Signs explain themselves, stay where they are, and can be seen on a light background.
 
 use crate::support::colors::XTERM;
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
@@ -62,7 +63,7 @@ fn the_picture_for_a_slide_has_only_the_logs() {
     };
     assert_eq!(name, "a.logs.svg");
     assert!(text.contains(">deleted x=") && text.contains("x=5") && text.contains("LEADER"));
-    for word in ["PAUSED", "Network", "help", "timer", "store", "client"] {
+    for word in [ClockState::Paused.label(), "Network", "help", "timer", "store", "client"] {
         assert!(!text.contains(word), "{word}");
     }
     assert!(text.contains("never committed"), "{text}");

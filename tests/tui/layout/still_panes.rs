@@ -1,6 +1,7 @@
 //! No pane moves in free play, and none but Why while a play is read. A large window makes the picture larger.
 
 use crate::support::lectures::lectures;
+use crate::support::look::{FOCUS_RULE, MARK, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use crate::support::window::scenarios::after;
@@ -16,7 +17,7 @@ const PAGES_MAX: usize = 200;
 
 /// Where each title is on the screen, the areas of Logs and Network, and the corner of the page.
 fn places(window: &mut TestWindow) -> String {
-    let shown = window.shown().replace('━', "─");
+    let shown = window.shown().replace(FOCUS_RULE, &PLAIN_RULE.to_string());
     let place_of = |title: &str| {
         let mut lines = shown.lines().enumerate();
         lines.find_map(|(row, line)| {
@@ -94,7 +95,7 @@ fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
                     // The first bracket of the screen belongs to the card at the top of the ring.
                     let is_card = |line: &str| {
                         // The mark of the selection replaces a bracket, except in the table of servers.
-                        let line = line.replace("▌s", " s").replace('▌', "[");
+                        let line = line.replace(&format!("{MARK}s"), " s").replace(MARK, "[");
                         line.chars().skip_while(|it| *it != '[').take(4).any(|it| it == 's')
                     };
                     let row = shown.lines().position(is_card);

@@ -1,6 +1,7 @@
 //! Clicks and taps at the questions of lessons, practice problems and role play. None may answer by accident.
 
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::session::{Page, all_shipped};
@@ -269,7 +270,7 @@ fn the_wheel_scrolls_a_question_line_by_line_and_deselects_an_answer_that_leaves
     for _ in 0..5 {
         window.send(&Input::Wheel { up: false, column, row });
     }
-    window.misses("Down more").click_on("▌  D ").sees("Enter  confirm");
+    window.misses("Down more").click_on(&format!("{MARK}  D ")).sees("Enter  confirm");
     assert_eq!(case.outcome(copy(&window).click_on("Enter  confirm")), Outcome::Answered(3));
     for _ in 0..5 {
         window.send(&Input::Wheel { up: true, column, row });
@@ -322,7 +323,7 @@ fn a_quick_click_on_confirm_does_not_submit_the_answer_that_was_just_selected() 
     let case = practice_question(120, 40);
     for interval in QUICK_INTERVALS {
         let mut window = copy(&case.question);
-        let confirm = window.click_on("▌  B  ").position_of("confirm");
+        let confirm = window.click_on(&format!("{MARK}  B  ")).position_of("confirm");
         tap(&mut window, confirm, interval);
         assert_eq!(case.outcome(&window), Outcome::Open);
         tap(&mut window, confirm, 1000);

@@ -1,6 +1,7 @@
 //! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
 use crate::support::lectures::lectures;
+use crate::support::look::without_marks;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
@@ -71,7 +72,7 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let requests: Vec<_> = window.app.simulation.requests().iter().cloned().collect();
     window.line("crash leader");
     pass(window, WATCHED);
-    let said = window.reading_column().replace("▌ ", "");
+    let said = without_marks(&window.reading_column());
     let says = |words: &str| said.contains(words);
     let mut wrong = Vec::new();
     let mut demand = |holds: bool, what: &str| wrong.extend((!holds).then(|| what.to_owned()));
@@ -187,7 +188,7 @@ fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
             }
             window.line("crash leader");
             pass(&mut window, WATCHED);
-            let said = window.reading_column().replace("▌ ", "");
+            let said = without_marks(&window.reading_column());
             if let Some((_, after)) = said.split_once("'s timer ran out ") {
                 told += 1;
                 let of_which = after.split("before s").nth(1).and_then(|rest| rest.chars().next());

@@ -2,6 +2,7 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::lectures::lecture_names;
+use crate::support::look::without_marks;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
@@ -57,7 +58,7 @@ fn no_letter_is_right_three_times_in_a_row_in_a_lecture() {
 fn a_different_split_vote_is_told_from_the_one_that_was_asked_for() {
     let mut window = at_text("challenges/split-vote", 2);
     window.keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
-    let text = window.reading_column().replace("▌ ", "");
+    let text = without_marks(&window.reading_column());
     assert!(text.contains("but the task needs it to vote for itself"), "{text}");
     at_text("challenges/split-vote", 2).keys("1 t 2 t 3 t 5 < 2 s s").sees("✓ Done");
 }

@@ -1,5 +1,6 @@
 //! The list of lessons: its sections, marks and search, and switching between runs.
 
+use crate::support::look::FOCUS_RULE;
 use crate::support::window::TestWindow;
 use crate::support::window::live::LiveWindow;
 use granary::ids::Tick;
@@ -19,10 +20,13 @@ fn the_lesson_list_names_the_current_section_and_those_below() {
         window.keys("/ two leaders Enter");
         window
             .sees("Challenges")
-            .sees("▌ 1 Two leaders")
+            .sees_marked("1 Two leaders")
             .sees("▾ Figures, Plays ")
             .misses("▾ Challenges");
-        window.keys("G").sees("Lessons and plays ━ Plays ━").misses("▾");
+        window
+            .keys("G")
+            .sees(&format!("Lessons and plays {FOCUS_RULE} Plays {FOCUS_RULE}"))
+            .misses("▾");
     }
 }
 
@@ -65,11 +69,11 @@ fn the_list_shows_all_lessons_at_once() {
             let play = granary::play::parse_play(lesson.text).expect("it is a play");
             window.sees(&play.title.expect("it has a title"));
         }
-        window.keys("Right").misses("▌ 1 What").keys("Left").sees("▌ 1 What");
-        window.keys("Down Right").misses("▌ 2 First").keys("Left").sees("▌ 2 First");
-        window.click_on("21 Snapshots").sees("▌ 21 Snapshots").keys("G").misses("▾");
+        window.keys("Right").misses_marked("1 What").keys("Left").sees_marked("1 What");
+        window.keys("Down Right").misses_marked("2 First").keys("Left").sees_marked("2 First");
+        window.click_on("21 Snapshots").sees_marked("21 Snapshots").keys("G").misses("▾");
     }
-    TestWindow::of(5).sized(40, 12).keys("L 22").sees("▌ 22 ");
+    TestWindow::of(5).sized(40, 12).keys("L 22").sees_marked("22 ");
 }
 
 #[test]
@@ -96,8 +100,8 @@ fn the_lesson_list_switches_back_to_the_previous_run() {
 #[test]
 fn the_lesson_search_matches_titles_first_and_mentions_further_matches() {
     let mut window = TestWindow::of(5);
-    window.keys("L / figure Enter").sees("▌ 10 Figure 7").sees("matches: n goes to the next");
-    window.keys("n").sees("▌ 11 Figure 8");
+    window.keys("L / figure Enter").sees_marked("10 Figure 7").sees("matches: n goes to the next");
+    window.keys("n").sees_marked("11 Figure 8");
 }
 
 /// A new window, with the progress that this one has saved.
@@ -116,7 +120,7 @@ fn a_student_who_finished_the_22_earlier_lessons_keeps_them_and_is_offered_the_n
         earlier.iter().map(|it| format!("{} 30/30 task=2\n", &it.name[8..])).collect();
     let mut window = TestWindow::of(5);
     window.app.preferences.course.progress = CourseProgress::read(&saved.concat());
-    window.keys("L").sees("▌ 23 Joint consensus").keys("Enter PgDn").layout();
+    window.keys("L").sees_marked("23 Joint consensus").keys("Enter PgDn").layout();
     let now = window.app.preferences.course.progress.text();
     let added = now.strip_prefix(&saved.concat()).expect("the earlier lines are unchanged");
     assert!(added.starts_with("joint-consensus "), "{added}");
@@ -138,9 +142,9 @@ fn the_list_resumes_the_lesson_that_was_read_last() {
     let mut window = restarted(TestWindow::of(5).keys("L 9 Enter PgDn PgDn"));
     window.keys("L Enter").sees("9 Who may win?").sees("resumed at ");
     window = restarted(window.keys("L 12 Enter PgDn PgDn"));
-    window.keys("L").sees("▌ 12 ");
+    window.keys("L").sees_marked("12 ");
     window = restarted(window.keys("9 Enter PgDn"));
-    window.keys("L").sees("▌ 9 ");
+    window.keys("L").sees_marked("9 ");
 }
 
 #[test]
@@ -148,8 +152,8 @@ fn the_list_offers_the_lesson_after_a_finished_one_even_if_another_was_read_agai
     let mut window = TestWindow::of(5);
     let saved = "first-election 19/19\nwho-may-win 17/17\n";
     window.app.preferences.course.progress = CourseProgress::read(saved);
-    window.keys("L").sees("▌ 10 ");
-    restarted(window.keys("2 Enter PgDn PgDn")).keys("L").sees("▌ 10 ");
+    window.keys("L").sees_marked("10 ");
+    restarted(window.keys("2 Enter PgDn PgDn")).keys("L").sees_marked("10 ");
 }
 
 #[test]

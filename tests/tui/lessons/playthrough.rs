@@ -291,7 +291,7 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
         window
             .keys("3")
             .sees("Who leads next?")
-            .sees("▌s3")
+            .assert_selected(3)
             .keys("b")
             .sees("between")
             .keys("PgDn")
@@ -303,7 +303,9 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
 fn a_wrong_guess_gets_its_reply_first_and_why_shows_the_deciding_event() {
     let mut window = TestWindow::playing(QUESTION);
     window.keys("PgDn PgDn a PgDn").sees("✗ You guessed \"s3\".").sees("It has not asked.");
-    window.sees("▌ s1 becomes leader of term 1 with the votes of s1 and s2").misses("It was s1.");
+    window
+        .sees_marked("s1 becomes leader of term 1 with the votes of s1 and s2")
+        .misses("It was s1.");
     window.keys("PgDn").sees("It was s1.").misses("✓ It").misses("✗ You");
     window.keys("PgUp").sees("between").keys("PgUp").sees("Who leads next?").keys("PgDn PgDn");
     // The old guess stays until a new one is made.
@@ -390,7 +392,7 @@ fn an_alarm_that_the_play_expects_and_explains_needs_no_key() {
     let expected = "title \"Two leaders\"\ncluster 3\nset election off\nset noop off\nnote \"one\"\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\n\
         expect violation election-safety\nexpect violation vote-once\n";
-    TestWindow::playing(expected).keys("PgDn PgDn").sees("▌ two").sees("VIOLATED vote-once");
+    TestWindow::playing(expected).keys("PgDn PgDn").sees_marked("two").sees("VIOLATED vote-once");
     // The alarm opens if no text follows it, or if the play does not expect it.
     let at_end = expected.replace("note \"two\"\n", "");
     TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a server casts");
@@ -516,7 +518,7 @@ fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
     window.keys("Enter").line("deliver s3->s1 vote-reply; deliver s3->s2 vote-reply");
     window.press_until("Enter", |it| !it.app.ui.alarm.is_open());
     window.sees("Done, in 6 actions.").keys("PgDn");
-    window.sees("▌ two");
+    window.sees_marked("two");
 }
 
 #[test]
@@ -524,15 +526,26 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
     let text = "title \"Back\"\ncluster 3\nset election off\nset pipeline off\nnote \"one\"\nmark begin\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\nback begin\nnote \"three\"\nelect s3\nflush\nnote \"four\"\n";
     let mut window = TestWindow::playing(text);
-    window.keys("PgDn PgDn").sees("vote-once").misses("▌ two").keys("PgDn");
+    window.keys("PgDn PgDn").sees("vote-once").misses_marked("two").keys("PgDn");
     window.press_until("PgDn", |it| !it.app.ui.alarm.is_open());
-    window.sees("▌ two").sees("vote-once");
+    window.sees_marked("two").sees("vote-once");
     let two = window.view().trace_hash();
-    window.keys("PgDn").sees("▌ three").sees("checks ok").misses("vote-once").misses("rule off");
-    window.keys("PgDn").sees("▌ four").sees("★ s3 leads term 1");
-    window.keys("PgUp").sees("▌ three").keys("PgUp").sees("▌ two");
+    window
+        .keys("PgDn")
+        .sees_marked("three")
+        .sees("checks ok")
+        .misses("vote-once")
+        .misses("rule off");
+    window.keys("PgDn").sees_marked("four").sees("★ s3 leads term 1");
+    window.keys("PgUp").sees_marked("three").keys("PgUp").sees_marked("two");
     assert_eq!(window.view().trace_hash(), two);
-    window.keys("PgUp").sees("▌ one").keys("PgDn").sees("▌ two").keys("PgDn PgDn").sees("▌ four");
+    window
+        .keys("PgUp")
+        .sees_marked("one")
+        .keys("PgDn")
+        .sees_marked("two")
+        .keys("PgDn PgDn")
+        .sees_marked("four");
 }
 
 #[test]
@@ -552,8 +565,12 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
         .sees("Which server will be the first")
         .keys("Enter");
     window.sees("2 First election").sees("s5, whose timer shows 3").keys("b");
-    let line = "▌ 2 First election";
-    window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
+    window
+        .keys("L")
+        .misses("Once more")
+        .sees_marked("2 First election")
+        .keys("Enter")
+        .sees("resumed at ");
     let number = window.app.simulation.pages().counts().expect("it has texts").told;
     let mut guard = LoopGuard::new("the restart");
     while !window.keys("R").status_line().contains("started again") {
@@ -617,7 +634,7 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
     );
     let mut window = TestWindow::playing(&text);
     window.press_until("PgDn", |it| it.is_at_end_of_play());
-    window.sees("▌ end").keys("R").sees("Make s2 lead.").sees("Not yet: ");
+    window.sees_marked("end").keys("R").sees("Make s2 lead.").sees("Not yet: ");
     assert_eq!(window.status_line(), "back at the task; R again goes one further back");
     window.keys("3 t R").sees("Not yet: ");
     assert_eq!(
@@ -632,15 +649,20 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
 #[test]
 fn digits_select_a_lesson_and_the_list_opens_on_the_first_unfinished_one() {
     let mut window = TestWindow::of(5);
-    window.keys("L").sees("▌ 1 What a log is for").keys("3").sees("▌ 3 Two");
-    window.keys("1").sees("▌ 1 What").keys("2").sees("▌ 12 What is on the disk");
-    window.keys("3").sees("▌ 3 Two").keys("Up 1 0").sees("▌ 10 Figure 7").keys("Enter");
-    window.sees("Figure 7").keys("L").sees("▌ 10 Figure 7").keys("0").sees("there is no lesson 0");
+    window.keys("L").sees_marked("1 What a log is for").keys("3").sees_marked("3 Two");
+    window.keys("1").sees_marked("1 What").keys("2").sees_marked("12 What is on the disk");
+    window.keys("3").sees_marked("3 Two").keys("Up 1 0").sees_marked("10 Figure 7").keys("Enter");
+    window
+        .sees("Figure 7")
+        .keys("L")
+        .sees_marked("10 Figure 7")
+        .keys("0")
+        .sees("there is no lesson 0");
     // A later session.
     let read = "what-a-log-is-for 16/16\nfirst-election 3/16\n";
     let mut window = TestWindow::of(5);
     window.app.preferences.course.progress = CourseProgress::read(read);
-    window.keys("L").sees("▌ 2 First election");
+    window.keys("L").sees_marked("2 First election");
 }
 
 /// An exercise as students get it, without a solution.

@@ -1,6 +1,7 @@
 //! Practice problems in the window: finding one, and reading every page of it at 80x24.
 
 use crate::support::effort::short_or_long;
+use crate::support::look::{ClockState, focused_heading};
 use crate::support::practice::{problems, questions};
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, reading_text};
@@ -132,7 +133,7 @@ fn a_question_shows_neither_an_earlier_reply_nor_a_past_moment() {
         let mut window = TestWindow::at_play(OpenPlay::named("", play.clone()));
         for _ in questions(play) {
             window.press_until("PgDn", |it| it.is_at_question());
-            window.misses("append: reply").misses("IN PAST").keys("PgDn");
+            window.misses("append: reply").assert_clock_is_not(ClockState::InPast).keys("PgDn");
         }
     }
 }
@@ -144,7 +145,7 @@ fn challenges_are_numbered_and_a_digit_still_chooses_a_lesson() {
     window.keys("12").sees("Enter opens lesson 12").sees(":challenge 12");
     // No challenge has this number.
     window.keys("17").sees("Enter opens lesson 17").misses(":challenge");
-    window.line("challenge 5").sees("━ Lost from a majority");
+    window.line("challenge 5").sees(&focused_heading(&["Lost from a majority"]));
 }
 
 /// The panes single out a heartbeat that will be rejected, unless a question is open.

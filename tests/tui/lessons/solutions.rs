@@ -1,5 +1,6 @@
 //! A task's solution: when it is shown, that its keys solve the task, and which attempts count as the same.
 
+use crate::support::look::{MARK, is_marked};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, at_task, first_task, reading_text};
@@ -38,9 +39,9 @@ fn follow(window: &mut TestWindow, solution: &str) {
             }
             window.keys("space");
         } else if let Some((keys, menu_line)) = keys.split_once(" and choose ") {
-            let line = format!("▌   {}", menu_line.trim_matches('"'));
+            let line = menu_line.trim_matches('"');
             window.keys(keys);
-            assert!((0..20).any(|_| window.shown().contains(&line) || {
+            assert!((0..20).any(|_| is_marked(&window.shown(), line) || {
                 window.keys("Down");
                 false
             }));
@@ -165,7 +166,7 @@ fn each_step_of_a_solution_has_a_line() {
         let shown = window.shown();
         let lines = shown.lines().skip(usize::from(heading_y) + 1);
         for (step, line) in solution.lines().zip(lines) {
-            let is_alone = |cell: &str| cell.trim_matches([' ', '▌']) == step;
+            let is_alone = |cell: &str| cell.trim_matches([' ', MARK]) == step;
             assert!(line.split('│').any(is_alone), "{step}\n{shown}");
         }
     }

@@ -1,5 +1,6 @@
 //! Panes have edges, and a row of the logs has at most one caption.
 
+use crate::support::look::without_marks;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
@@ -11,7 +12,7 @@ use granary::tui::toolkit::theme::Theme;
 fn at_text(play: &str, words: &str) -> TestWindow {
     let mut window = TestWindow::shipped(play).sized(120, 30).without_colors();
     let is_reached =
-        (0..30).any(|_| window.keys("PgDn").reading_column().replace("▌ ", "").contains(words));
+        (0..30).any(|_| without_marks(&window.keys("PgDn").reading_column()).contains(words));
     assert!(is_reached, "{words}");
     window
 }

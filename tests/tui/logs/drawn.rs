@@ -1,5 +1,6 @@
 //! Reads the cells of the logs back from a frame without colours, and compares them with the servers' logs.
 
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::tui::store::positions::{Cells, cells};
 use granary::cluster::ClusterView;
 use granary::ids::{Index, NodeId};
@@ -24,7 +25,7 @@ pub fn drawn_cells(frame: &Buffer) -> Vec<DrawnCell> {
     else {
         return Vec::new();
     };
-    let table = rows[top..].iter().take_while(|row| !["─", "━"].contains(&row[0].as_str()));
+    let table = rows[top..].iter().take_while(|row| !row[0].starts_with([PLAIN_RULE, FOCUS_RULE]));
     let table: Vec<_> = table.collect();
     let mut drawn = Vec::new();
     for (y, row) in table.iter().enumerate() {

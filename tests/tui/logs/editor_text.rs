@@ -3,6 +3,7 @@
 use super::own_logs::{logs, paste};
 use super::what_if::{node, state};
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::after;
@@ -18,7 +19,7 @@ fn written() -> TestWindow {
 
 /// The rows of the editor, without the cursor's mark.
 fn rows(shown: &str) -> Vec<String> {
-    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', '▌']));
+    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', MARK]));
     let rows = rows.take_while(|row| !row.is_empty());
     rows.map(|row| row.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }

@@ -3,6 +3,7 @@
 use super::own_logs::with_logs;
 use super::what_if::random_moment_with;
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
@@ -38,7 +39,7 @@ fn random_moment(seed: u64) -> TestWindow {
 
 /// The lines of the Answers pane from the one that begins with `heading`, up to the next blank line.
 fn section(shown: &str, heading: &str) -> Vec<String> {
-    let lines = shown.lines().map(|line| in_one_line(line.trim_start_matches('▌')));
+    let lines = shown.lines().map(|line| in_one_line(line.trim_start_matches(MARK)));
     lines
         .skip_while(|line| !line.starts_with(heading))
         .take_while(|line| !line.is_empty())

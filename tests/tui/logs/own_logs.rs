@@ -1,5 +1,6 @@
 //! Entering logs in the window, reading the answers about them, and playing an answer.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use granary::exam::Logs;
 use granary::ids::NodeId;
@@ -32,7 +33,7 @@ pub fn logs(window: &TestWindow) -> String {
 
 fn editor_rows(window: &mut TestWindow) -> String {
     let shown = window.shown();
-    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', '▌']));
+    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', MARK]));
     rows.take_while(|row| !row.is_empty()).collect::<Vec<_>>().join(" / ")
 }
 
@@ -176,7 +177,7 @@ fn a_restored_session_has_its_answers_again() {
     let session = whole_text(&window.app.simulation);
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
     window.finish_work();
-    window.sees("tick    1").keys("X").sees("This state can occur");
+    window.assert_tick(1).keys("X").sees("This state can occur");
 }
 
 #[test]

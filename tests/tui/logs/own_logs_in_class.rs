@@ -1,6 +1,7 @@
 //! The repair of the user's own logs, presenting their answers, and keeping them in a session.
 
 use super::own_logs::{SLIDE, logs, paste, read_to_end, with_logs};
+use crate::support::look::{ClockState, FOCUS_RULE, MARK, ShownClock, shows_clock};
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::exam::Logs;
@@ -55,9 +56,9 @@ fn a_part_of_a_cluster_gets_its_repair_and_an_offer_to_add_servers() {
 #[test]
 fn a_part_of_a_cluster_starts_with_its_repair() {
     let mut window = with_logs("leader: 1 1 3 3 / follower: 1 1 2 2 2").sized(80, 24);
-    let (_, repair_row) = window.sees("▌How does leader repair").position_of("deletes #3-5");
+    let (_, repair_row) = window.sees_marked("How does leader repair").position_of("deletes #3-5");
     assert!(repair_row < window.position_of("cannot").1, "{}", window.shown());
-    window.sees("at least 3").sees("Press +").keys("End").sees("▌These logs cannot occur");
+    window.sees("at least 3").sees("Press +").keys("End").sees_marked("These logs cannot occur");
 }
 
 #[test]
@@ -85,7 +86,7 @@ fn space_starts_the_clock_if_nothing_is_being_presented() {
 #[test]
 fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
     let mut window = quiz("1/1/2/2/3/3/4/4/5").sized(60, 20);
-    window.keys("V").misses("PAUSED");
+    assert_eq!(ShownClock::read(&window.keys("V").shown()), None);
     let seen: String = (0..20).map(|_| window.keys("PgDn").misses("help").shown()).collect();
     for server in 1..=9 {
         let verdict = if server < 5 { "no" } else { "yes" };
@@ -96,7 +97,7 @@ fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
             && seen.contains("s9  rejects")
             && seen.contains("cannot commit")
     );
-    window.keys("V").sees("PAUSED");
+    assert!(shows_clock(&window.keys("V").shown(), ClockState::Paused));
 }
 
 #[test]
@@ -117,7 +118,10 @@ fn some_answer_is_selected_after_any_two_keys() {
             for second in keys {
                 window.keys(first).keys(second).sees("Answers");
                 let shown = window.shown();
-                assert!(shown.rsplit('━').next().is_some_and(|list| list.contains('▌')), "{shown}");
+                assert!(
+                    shown.rsplit(FOCUS_RULE).next().is_some_and(|list| list.contains(MARK)),
+                    "{shown}"
+                );
             }
         }
     }

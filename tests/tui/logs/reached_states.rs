@@ -2,6 +2,7 @@
 
 use super::own_logs::with_logs;
 use crate::support::effort::short_or_long;
+use crate::support::look::without_margin;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
@@ -118,7 +119,7 @@ fn random_moment(seed: u64) -> (TestWindow, &'static Fault) {
 /// The lines of a frame that begin with a server's name, without that name.
 fn rows_of(shown: &str, server: NodeId) -> Vec<&str> {
     let name = server.to_string();
-    let rows = shown.lines().filter_map(|it| it.trim_start_matches(['▌', ' ']).strip_prefix(&name));
+    let rows = shown.lines().filter_map(|it| without_margin(it).strip_prefix(&name));
     rows.collect()
 }
 
@@ -144,7 +145,7 @@ fn cell_at(shown: &str, heading: &str, server: NodeId, index: Index) -> Option<S
     let labels = format!("{} ", lines.next()?);
     let column = labels[..labels.find(&format!("#{index} "))?].chars().count();
     let name = server.to_string();
-    let row = lines.find(|line| line.trim_start_matches(['▌', ' ']).starts_with(&name))?;
+    let row = lines.find(|line| without_margin(line).starts_with(&name))?;
     let cell: String = row.chars().skip(column - 1).take(4).collect();
     let is_kept = |it: &char| it.is_ascii_digit() || "!✓".contains(*it);
     Some(cell.chars().filter(is_kept).collect())

@@ -2,6 +2,7 @@
 
 use super::own_logs::with_logs;
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
@@ -97,7 +98,7 @@ fn leading_numbers(text: &str) -> Vec<u64> {
 /// The repair by `leader` as the Answers pane shows it: its whole text, and the numbers for each follower.
 fn shown_repair(window: &mut TestWindow, leader: NodeId) -> (String, BTreeMap<NodeId, Numbers>) {
     let shown = window.keys(&leader.0.to_string()).shown();
-    let lines = shown.lines().map(|line| in_one_line(line.trim_start_matches('▌')));
+    let lines = shown.lines().map(|line| in_one_line(line.trim_start_matches(MARK)));
     let heading = format!("How does {leader} repair");
     let rows: Vec<_> =
         lines.skip_while(|it| !it.starts_with(&heading)).take_while(|it| !it.is_empty()).collect();

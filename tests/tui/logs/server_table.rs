@@ -1,5 +1,6 @@
 //! The table of servers and logs, and the header: each mark is checked against the cluster's true state.
 
+use crate::support::look::{ClockState, ShownClock};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
 use granary::ids::{NodeId, Term};
@@ -203,12 +204,9 @@ fn the_leaders_pane_lists_every_follower() {
 #[test]
 fn the_header_and_the_roles_use_words() {
     let mut window = TestWindow::of(5);
-    window
-        .sees("safety checks ok")
-        .keys("t e")
-        .sees("PAUSED  in tick 1 ")
-        .keys("s")
-        .misses("in tick");
+    let clock = ShownClock::of(&window.sees("safety checks ok").keys("t e").shown());
+    assert_eq!((clock.state, clock.tick, clock.is_mid_tick), (ClockState::Paused, Some(1), true));
+    assert!(!ShownClock::of(&window.keys("s").shown()).is_mid_tick);
     let mut window = after(7, "elect s3; settle; split 23|14567");
     assert!(window.sees("checks ok").row("s3").contains("☆ minority"), "{}", window.shown());
     window.line("split 1|2|3|4|567").sees("split 1│2│3│4│567 NO QUORUM");

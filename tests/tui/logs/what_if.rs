@@ -2,6 +2,7 @@
 
 use super::own_logs::{logs, paste, read_to_end, with_logs};
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::cluster::NodeView;
@@ -264,7 +265,7 @@ fn any_keys_leave_the_editor_usable() {
                     keys[usize::try_from(rng.range(1..=keys.len() as u64)).expect("it is small")
                         - 1],
                 )
-                .sees("▌");
+                .sees(&MARK.to_string());
         }
         assert!(!window.keys("Enter Esc").app.view().is_typing(), "seed {seed}");
     }

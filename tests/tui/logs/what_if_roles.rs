@@ -2,6 +2,7 @@
 
 use super::what_if::{node, random_moment_with, restored, state};
 use crate::support::effort::short_or_long;
+use crate::support::look::without_margin;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::write_session;
@@ -303,7 +304,7 @@ fn shown_words(window: &mut TestWindow) -> Vec<String> {
     let count = window.view().node_count();
     let shown = window.shown();
     let rows = shown.lines().skip(2).take(count).map(|row| {
-        let words = row.trim_start_matches([' ', '▌']).split_whitespace().skip(1);
+        let words = without_margin(row).split_whitespace().skip(1);
         let words = words.map(|word| match word.trim_start_matches('+').split_once('→') {
             Some((old, new)) => format!("{}{new}", &old[..old.find('=').map_or(0, |it| it + 1)]),
             None => word.trim_start_matches('+').to_owned(),
@@ -376,7 +377,7 @@ fn typed_rows(window: &mut TestWindow) -> Vec<String> {
     let count = window.view().node_count();
     let shown = window.shown();
     let rows = shown.lines().skip(2).take(count).map(|row| {
-        let words = row.trim_start_matches([' ', '▌']).split_whitespace().skip(1);
+        let words = without_margin(row).split_whitespace().skip(1);
         let typed = words.filter(|word| !word.starts_with('+'));
         typed.filter_map(|word| word.split('→').next()).collect::<Vec<_>>().join(" ")
     });

@@ -1,6 +1,7 @@
 //! Figure 10 by hand, and alarms in the presenter view.
 
 use super::elected;
+use crate::support::look::ShownClock;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 
@@ -65,6 +66,6 @@ fn the_projector_stays_at_an_alarm_and_keeps_the_warnings() {
         window.sees("✗ VIOLATED commit-quorum").sees("go on").misses("─ Servers");
         window.keys("Enter").misses("✗ VIOLATED").misses("go on");
         let top = top_line(&mut window);
-        assert!(top.contains("1 rule off  VIOLATED") && !top.contains("PAUSED"), "{top}");
+        assert!(top.contains("1 rule off  VIOLATED") && ShownClock::read(&top).is_none(), "{top}");
     }
 }

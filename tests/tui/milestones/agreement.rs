@@ -2,6 +2,7 @@
 
 use super::{act_at_random, bold_sentence, caption, random_window};
 use crate::support::effort::short_or_long;
+use crate::support::look::without_margin;
 use crate::support::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
@@ -92,7 +93,7 @@ fn check_scene(window: &mut TestWindow, bold: &str) -> bool {
         return false;
     }
     let shown = window.shown();
-    let rows = shown.lines().map(|it| it.trim_start_matches(['▌', ' ']));
+    let rows = shown.lines().map(without_margin);
     let is_log =
         |row: &&str| row.starts_with('s') && row.chars().nth(3).is_some_and(|it| !it.is_ascii());
     let logs: Vec<_> = rows.filter(is_log).map(|row| &row[..2]).collect();

@@ -1,5 +1,6 @@
 //! A leader's card shows its lease running down.
 
+use crate::support::look::is_marked;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
@@ -63,7 +64,7 @@ fn the_alarm_of_a_stale_read_names_the_clock() {
 #[test]
 fn the_menu_reads_at_the_selected_follower_once_followers_may_answer() {
     let mut window = after(3, "set followerreads on; elect s1; settle; submit x=1; settle");
-    window.keys("2 A").press_until("Down", |it| it.shown().contains("▌   read a key"));
+    window.keys("2 A").press_until("Down", |it| is_marked(&it.shown(), "read a key"));
     window.sees("It asks the leader").keys("Enter").sees("read s2");
 }
 

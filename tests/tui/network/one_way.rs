@@ -1,6 +1,7 @@
 //! Faults of one direction of a link: how the panes describe them, and how Network draws them.
 
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::after;
@@ -228,7 +229,7 @@ fn check_counts(text: &str, links: &Links, view: ClusterView<'_>) -> usize {
 fn check_roles(frame: &str, links: &Links, view: ClusterView<'_>) -> usize {
     let mut one_way_count = 0;
     for line in frame.lines() {
-        let words: Vec<_> = line.trim_start_matches('▌').split_whitespace().collect();
+        let words: Vec<_> = line.trim_start_matches(MARK).split_whitespace().collect();
         if let [server, "☆", "minority", ..] = words[..] {
             let id = server[1..].parse().expect("a server has a number");
             let voters = view.node(NodeId(id)).expect("it exists").members().voters;

@@ -1,5 +1,6 @@
 //! Keys stay on the selected message or server, and the pane shows which that is.
 
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
@@ -36,7 +37,7 @@ fn the_cursor_stays_on_its_message_when_the_list_is_reordered() {
             }
             assert_eq!(window.line("drop s1->s2 all").selected_message(), selected);
             let number = selected.expect("a message is selected").to_string();
-            window.sees(&format!("▌{number:<5} s1▸s3"));
+            window.sees_marked(&format!("{number:<5} s1▸s3"));
         }
     }
 }
@@ -75,7 +76,7 @@ fn the_list_shows_when_each_message_arrives() {
 
 #[test]
 fn only_the_card_of_the_selected_server_is_marked() {
-    let themes = [(Palette::Dark, '▌'), (Palette::Never, '▌'), (Palette::Never, '>')];
+    let themes = [(Palette::Dark, MARK), (Palette::Never, MARK), (Palette::Never, '>')];
     for (width, height) in SIZES.into_iter().chain([(60, 20)]) {
         for (servers, (palette, mark)) in (2..=9).flat_map(|it| themes.map(|theme| (it, theme))) {
             let mut window = after(servers, "elect s1; settle; crash s2").sized(width, height);

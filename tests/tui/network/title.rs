@@ -1,5 +1,6 @@
 //! The title of the Network pane names faults, and while the clock is paused it counts the messages that are drawn.
 
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use crate::support::window::network::network_lines;
@@ -12,7 +13,7 @@ fn title(window: &mut TestWindow) -> String {
     let frame = window.frame();
     let line: String =
         (area.left()..area.right()).map(|x| frame[(x, area.y - 1)].symbol()).collect();
-    line.replace(['─', '━'], " ").split_whitespace().collect::<Vec<_>>().join(" ")
+    line.replace([PLAIN_RULE, FOCUS_RULE], " ").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn dot_count(window: &mut TestWindow) -> usize {

@@ -1,5 +1,6 @@
 //! Automatic narration of a saved run: `PgDn` steps from one important event to the next.
 
+use crate::support::look::{ClockState, without_marks};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
@@ -30,7 +31,7 @@ fn a_saved_run_narrates_what_happened_and_why() {
     let (mut window, end) = saved(
         "elect s1; settle; submit set x 5; settle; crash s1; elect s3; settle; restart s1; partition s1 s2 | s3 s4 s5",
     );
-    window.sees("A saved run. Press n to step through what").sees("PAUSED");
+    window.sees("A saved run. Press n to step through what").assert_clock(ClockState::Paused);
     let wanted = [
         "s1 starts an election for term 1",
         "s2, s3, s4 and s5 vote for s1",
@@ -51,7 +52,7 @@ fn a_saved_run_narrates_what_happened_and_why() {
     let mut told = vec![window.view().trace_hash()];
     for (number, words) in (1..).zip(wanted) {
         window.keys("PgDn").sees(&format!("{number} of {}", wanted.len()));
-        let column = window.reading_column().replace("▌ ", "");
+        let column = without_marks(&window.reading_column());
         assert!(column.contains(words), "{words}: {column}");
         told.push(window.view().trace_hash());
     }
@@ -143,8 +144,8 @@ fn a_users_own_note_is_shown_in_a_saved_run() {
 #[test]
 fn a_saved_run_shows_in_past_only_on_the_users_own_branch() {
     let (mut window, _) = saved("elect s1; settle; crash s1; tick 9");
-    window.keys("PgDn PgDn").sees("PAUSED").misses("IN PAST");
-    window.keys("3 x s s b").sees("IN PAST");
+    window.keys("PgDn PgDn").assert_clock(ClockState::Paused);
+    window.keys("3 x s s b").assert_clock(ClockState::InPast);
 }
 
 #[test]

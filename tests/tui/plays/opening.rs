@@ -1,5 +1,6 @@
 //! Opening a play, leaving it, and returning to it.
 
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::with_stored_key;
 use granary::play::parse_play;
@@ -49,13 +50,13 @@ fn after_a_play_one_key_returns_to_the_users_own_run() {
     window.press_until("PgDn", |it| it.is_at_end_of_play());
     window.keys("PgDn");
     assert!(window.status_line().contains("u goes back to your run"), "{}", window.status_line());
-    window.keys("u").sees("tick    3").sees("back in what was open before");
+    window.keys("u").assert_tick(3).sees("back in what was open before");
 }
 
 #[test]
 fn returning_to_a_play_does_not_repeat_the_users_actions() {
     let mut window = TestWindow::shipped("lessons/figure-8");
-    window.keys("PgDn PgDn 1 x s s PgDn").sees("PAUSED").misses("IN PAST");
+    window.keys("PgDn PgDn 1 x s s PgDn").assert_clock(ClockState::Paused);
     window.misses("O without it").keys("s").sees("5 of 5 connected");
     window.keys("PgDn PgDn").sees("3 of 19");
 }

@@ -1,5 +1,6 @@
 //! A text points at the servers and entries that it talks about.
 
+use crate::support::look::MARK;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::play::pointing::without_pointing;
@@ -29,7 +30,9 @@ fn underlined(window: &mut TestWindow) -> Vec<String> {
 #[test]
 fn a_phrase_is_underlined_and_its_words_stand_once_beside_the_named_logs() {
     let mut window = at_text("First [s1, s2 and s3 stored x=1]. Later on, [s3 s4 chose s5].");
-    window.sees("First s1, s2 and s3 stored x=1. Later on, s3 ▌ s4 chose s5.").misses("[");
+    window
+        .sees(&format!("First s1, s2 and s3 stored x=1. Later on, s3 {MARK} s4 chose s5."))
+        .misses("[");
     assert_eq!(underlined(&mut window), ["s1, s2 and s3 stored x=1s3", "s4 chose s5"]);
     for (name, tag) in [
         ("s1", "┐ stored x=1"),

@@ -1,5 +1,6 @@
 //! Plays in the window: stepping by statement and by text, notes, marks, and failed expectations.
 
+use crate::support::look::{ClockState, focused_heading};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::ids::Tick;
@@ -20,7 +21,7 @@ tick
 #[test]
 fn a_play_opens_paused_before_its_first_statement() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
-    window.sees("PAUSED").sees("A story").misses("first look");
+    window.assert_clock(ClockState::Paused).sees("A story").misses("first look");
     assert_eq!(window.view().now(), Tick(0));
     assert!(window.app.simulation.feed().is_empty());
     assert!(!window.app.has_work());
@@ -103,10 +104,10 @@ fn a_text_selects_the_first_server_that_it_names_and_returns_after_details_close
     let text =
         "cluster 3\nnote \"one\"\ntick 3\nnote \"Look: s3 waits, and s2.\"\ntick\nnote \"x\"\n";
     let mut window = TestWindow::playing(text);
-    window.keys("PgDn PgDn").sees("▌s3  ● follower");
+    window.keys("PgDn PgDn").assert_selected(3).sees("s3  ● follower");
     window.keys("1 Enter").sees("currentTerm").keys("Esc").sees("Look: s3 waits");
     window.keys("Esc Enter").sees("3 of 3").keys("Tab Enter").sees("currentTerm");
-    window.keys("PgUp").sees("Look: s3 waits").sees("▌s3  ● follower");
+    window.keys("PgUp").sees("Look: s3 waits").assert_selected(3).sees("s3  ● follower");
 }
 
 #[test]
@@ -146,18 +147,22 @@ fn the_list_opens_lessons_and_plays_and_keeps_the_previous_run() {
     let mut window = TestWindow::of(3);
     window.sees("L       learn Raft").keys("s s s L").sees("Lessons and plays");
     // The cursor skips headings.
-    window.keys("Up").sees("▌ Practice problems").keys("Up").sees("▌ See a log repaired");
+    window.keys("Up").sees_marked("Practice problems").keys("Up").sees_marked("See a log repaired");
     for keys in ["Up", "Up", "Down g", "Down PgUp"] {
-        window.keys(keys).sees("▌ A cluster of your own");
+        window.keys(keys).sees_marked("A cluster of your own");
     }
-    window.keys("Down Down Down").sees("▌ 1 What a log is for");
+    window.keys("Down Down Down").sees_marked("1 What a log is for");
     window
         .keys("f 8 Down")
         .sees("the older entry is committed")
         .keys("Up")
         .sees("lost all the same")
         .keys("Enter");
-    window.sees("━ Figure 8: a majority").keys("L Enter").sees("━ Figure 8: a majority").keys("u");
+    window
+        .sees(&focused_heading(&["Figure 8: a majority"]))
+        .keys("L Enter")
+        .sees(&focused_heading(&["Figure 8: a majority"]))
+        .keys("u");
     assert_eq!(window.status_line(), "back in what was open before");
     window.keys("u");
     assert_eq!(window.view().now(), Tick(3));
@@ -199,11 +204,11 @@ fn a_play_announces_its_end_and_can_start_over() {
 fn statements_after_a_note_wait_until_it_is_closed() {
     let mut window = TestWindow::of(3);
     window.line("note \"one\"; tick 3; note \"two\"; tick 4");
-    window.sees("one").misses("▌ two");
+    window.sees("one").misses_marked("two");
     assert_eq!(window.view().now(), Tick(0));
     window.keys("Enter").sees("two");
     assert_eq!(window.view().now(), Tick(3));
-    window.keys("Enter").misses("▌ two");
+    window.keys("Enter").misses_marked("two");
     assert_eq!(window.view().now(), Tick(7));
 }
 

@@ -1,6 +1,7 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
 use crate::support::lectures::lecture_names;
+use crate::support::look::{MARK, without_marks};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
@@ -260,7 +261,7 @@ fn a_detour_explains_that_the_lecture_omits_no_ops() {
         presenter::present_lecture(&mut window.app);
         go_to(text, &mut window);
         window.keys("x").pass_ticks(60);
-        let read = window.keys("V").reading_column().replace("▌ ", "");
+        let read = without_marks(&window.keys("V").reading_column());
         assert!(read.contains("The story leaves it out."), "{}", window.shown());
     }
 }
@@ -329,7 +330,7 @@ fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs()
 fn a_clicker_shows_every_page_of_a_lecture_whole_and_the_same_on_the_way_back() {
     // On the way back, the headline says that the page is in the past. A page that names no server keeps the selection.
     let below_headline = |it: &mut TestWindow| {
-        it.shown().lines().skip(1).collect::<Vec<_>>().join("\n").replace('▌', " ")
+        it.shown().lines().skip(1).collect::<Vec<_>>().join("\n").replace(MARK, " ")
     };
     for name in lecture_names() {
         for (width, height) in [(80, 24), (120, 30), (200, 50)] {

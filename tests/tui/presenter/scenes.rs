@@ -1,5 +1,6 @@
 //! The presenter view gives its space to the ring for an election, and to two logs for a repair.
 
+use crate::support::look::ShownClock;
 use crate::support::window::scenarios::after;
 use crate::support::window::{TestWindow, blank_app};
 use granary::node::Role;
@@ -251,7 +252,8 @@ fn the_zoomed_logs_keep_the_calm_frame() {
         ["Assignment=Postponed", "Conference=Cancelled", "Laboratory=Renovated", "Library=Closed"];
     let mut window = diverged(5, &lost);
     window.keys("V").sees("[z]").keys("z").sees("Library=Closed").sees("s3 leads term 3");
-    window.misses("PAUSED").misses("? help").keys("z").sees("[z]");
+    assert_eq!(ShownClock::read(&window.shown()), None);
+    window.misses("? help").keys("z").sees("[z]");
 }
 
 #[test]

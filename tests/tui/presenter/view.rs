@@ -1,6 +1,7 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
 use crate::support::lectures::lecture_names;
+use crate::support::look::without_margin;
 use crate::support::loops::LoopGuard;
 use crate::support::window::scenarios::after;
 use crate::support::window::{TestWindow, blank_app};
@@ -33,7 +34,7 @@ fn assert_layout_stays_and_texts_fit(lecture: &str) {
         let (shown, page) = (window.shown(), window.app.simulation.page());
         let lines: Vec<_> = shown.lines().collect();
         for (server, line) in (1..=window.view().node_count()).zip(&lines[3..8]) {
-            let bare = line.trim_start_matches(['▌', ' ']);
+            let bare = without_margin(line);
             assert!(bare.starts_with(&format!("s{server}  ")), "{shown}");
         }
         first_entries.extend(lines[2].find("#1"));
@@ -120,7 +121,7 @@ fn a_presenter_can_try_a_crash_and_return_to_the_lecture() {
 #[test]
 fn a_click_in_the_presenter_view_does_not_change_the_selection() {
     let mut window = after(5, "elect s1; settle");
-    window.keys("V 2").click_on("s4  ● follower").sees("▌s2").keys("V").sees("▌s2");
+    window.keys("V 2").click_on("s4  ● follower").assert_selected(2).keys("V").assert_selected(2);
 }
 
 #[test]
@@ -205,15 +206,4 @@ fn a_resumed_run_shows_the_store_pane_again() {
     let mut again = TestWindow::at(simulation).sized(80, 24);
     let shown = window.sized(80, 24).shown();
     assert_eq!(again.shown(), shown);
-}
-
-#[test]
-fn a_session_restores_its_pane_from_a_title_saved_by_an_earlier_release() {
-    let mut app = blank_app();
-    for (saved, title) in
-        [("s2 Network", "Network"), ("s2 leader Nodes and logs", "Servers and logs")]
-    {
-        app.restore_focus(saved);
-        assert!(app.focus_words().ends_with(title), "{}", app.focus_words());
-    }
 }

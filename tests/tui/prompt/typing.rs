@@ -1,5 +1,6 @@
 //! The command prompt: completion, history, errors, and long-running statements.
 
+use crate::support::look::ClockState;
 use crate::support::window::scenarios::elected;
 use crate::support::window::{SLICE, TestWindow};
 use granary::ids::{NodeId, Tick};
@@ -120,7 +121,7 @@ fn a_line_entered_during_a_running_statement_is_refused_and_kept() {
 #[test]
 fn a_key_takes_effect_while_ticks_pass() {
     let mut window = elected();
-    window.keys("space").sees("RUN");
+    window.keys("space").assert_clock(ClockState::Running);
     for (key, node) in [('2', 2), ('3', 3)] {
         window.keys(&key.to_string());
         // The loop is in the middle of a tick when the key comes.
@@ -159,14 +160,14 @@ fn a_running_clock_leaves_the_status_line_alone() {
 fn search_finds_words_in_the_feed_and_the_store() {
     let mut window = elected();
     window.line("submit set apple 1").line("submit set pear 2").line("settle");
-    window.keys("/ becomes leader Enter").sees("▌ s1 becomes leader");
+    window.keys("/ becomes leader Enter").sees_marked("s1 becomes leader");
     window.keys("/ starts an election Enter").sees("s1 starts an election for term 1");
     assert!(!window.app.ui.causes.follows_newest());
     window.keys("/ nowhere Enter").sees("no match for nowhere").keys("Esc");
     let mut window = window.sized(200, 60);
     window.keys("Tab Tab / pear Enter");
-    assert_eq!(window.app.ui.selection.focused_pane(), Pane::Store);
-    assert_eq!(window.app.ui.pane_scroll(window.app.ui.selection.focused_pane()).cursor, 1);
+    assert_eq!(window.focused_pane(), Pane::Store);
+    assert_eq!(window.app.ui.pane_scroll(window.focused_pane()).cursor, 1);
 }
 
 #[test]

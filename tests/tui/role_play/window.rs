@@ -1,5 +1,6 @@
 //! Role play in the window: its questions, what stays hidden meanwhile, and how the run continues.
 
+use crate::support::look::{ClockState, MARK};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::cluster::NodeView;
@@ -20,7 +21,7 @@ fn stage(window: &TestWindow) -> Option<RolePlayStage> {
 /// Asserts that the reading column contains `words`, ignoring line breaks.
 #[track_caller]
 fn assert_reads(window: &mut TestWindow, words: &str) {
-    let column = window.reading_column().replace('▌', " ");
+    let column = window.reading_column().replace(MARK, " ");
     let column = column.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(column.contains(words), "no `{words}` on:\n{}", window.shown());
 }
@@ -88,7 +89,7 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
             questions += 1;
             assert!(!window.app.ui.clock.is_running() && !window.app.has_work());
             // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
-            window.sees("PAUSED").keys("PgDn").misses("Right.");
+            window.assert_clock(ClockState::Paused).keys("PgDn").misses("Right.");
             let now = window.app.now;
             assert!(
                 !continue_if_due(&mut window.app, now)

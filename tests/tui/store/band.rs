@@ -1,5 +1,6 @@
 //! The store as a band at the top of the reading column.
 
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::tui::state::Pane;
@@ -177,7 +178,11 @@ fn what_covers_the_band_keeps_its_height_and_moves_no_log() {
     let (row, band_y) = (window.row("s2"), window.position_of("─ Store ─").1);
     for (keys, title) in [("Enter", "─ s2 "), ("Esc e", "─ Now ─")] {
         window.keys(keys).misses("─ Store").app.ui.status.clear();
-        let heading = window.shown().replace('━', "─").lines().position(|it| it.contains(title));
+        let heading = window
+            .shown()
+            .replace(FOCUS_RULE, &PLAIN_RULE.to_string())
+            .lines()
+            .position(|it| it.contains(title));
         assert_eq!(heading, Some(band_y.into()), "\n{}", window.shown());
         let logs = |row: &str| row.split_once('│').map(|(_, logs)| logs.replace(' ', "▏"));
         assert_eq!(logs(&window.row("s2")), logs(&row));

@@ -143,7 +143,7 @@ fn the_cursor_reaches_every_key_and_opens_the_one_that_it_is_on() {
     window.line("isolate s4; submit e=Antananarivo g=Ouagadougou; settle").keys("K");
     for key in "begacdf".chars() {
         window
-            .sees(&format!("▌{key} "))
+            .sees_marked(&format!("{key} "))
             .keys("Enter")
             .sees(&format!("key {key} "))
             .keys("Esc Down");

@@ -4,6 +4,7 @@
 use super::band::band;
 use super::positions::{abridges, cells, check_frames, has_checksum, pick};
 use crate::support::effort::short_or_long;
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
 use crate::tui::logs::drawn::{DrawnCell, check_commit_marks, drawn_cells};
@@ -55,7 +56,8 @@ fn family(stem: &str) -> Vec<String> {
 #[track_caller]
 fn check_shortened_texts(screen: &str, sent: &BTreeSet<String>) -> usize {
     assert!(!screen.contains("=… ") && !screen.contains("……"), "\n{screen}");
-    let words = screen.split(|it: char| it.is_whitespace() || "=,│◂▌✓!«»\"".contains(it));
+    let words =
+        screen.split(|it: char| it.is_whitespace() || it == MARK || "=,│◂✓!«»\"".contains(it));
     // A narrow snapshot has an ellipsis too, right after its edge. A single letter is the end of a line that was cut.
     let shortened =
         words.filter(|word| word.contains('…') && word.chars().count() > 2 && !word.contains('▏'));

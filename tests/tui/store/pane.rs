@@ -31,10 +31,10 @@ fn clients_and_store_are_one_key_away_at_every_size() {
     for size in [(60, 20), (80, 24), (120, 40), (200, 60)] {
         let mut window = after(5, "elect s1; settle; submit set x 5; settle").sized(size.0, size.1);
         window.keys("K").sees("─ Clients ─").sees("x=5 ").sees("ok");
-        assert_eq!(window.app.ui.selection.focused_pane(), Pane::Store);
+        assert_eq!(window.focused_pane(), Pane::Store);
         window.keys("Enter").sees("key x").keys("Esc").sees("─ Clients ─");
         window.keys("Esc");
-        assert_eq!(window.app.ui.selection.focused_pane(), Pane::Logs);
+        assert_eq!(window.focused_pane(), Pane::Logs);
         if size.0 < 200 {
             window.misses("─ Clients ─").sees("Why");
         }

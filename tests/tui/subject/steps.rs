@@ -1,6 +1,7 @@
 //! Particular steps and selections.
 
 use super::reader::{Line, Picture, line, marks, selected_row};
+use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
@@ -62,7 +63,11 @@ fn a_vote_request_marks_the_two_last_entries_unless_the_voter_does_not_look_at_t
 fn the_selected_message_or_the_last_step_is_the_subject_whichever_is_newer() {
     let mut window = TestWindow::of(4).sized(120, 40);
     window.keys("3 t e").sees("s3 → s1 RequestVote");
-    window.keys("Tab").misses("s3 → s1 RequestVote").sees("━ 3 in flight");
+    window
+        .keys("Tab")
+        .misses("s3 → s1 RequestVote")
+        .assert_focus(Pane::Network)
+        .sees(" 3 in flight");
     assert_eq!(line(&mut window), Some(Line::new(3, 2, "vote?")));
     assert!(selected_row(&mut window).contains("s3 starts"), "{}", window.shown());
     assert_eq!(line(window.keys("Down Down")), Some(Line::new(1, 3, "vote: yes")));
@@ -182,6 +187,6 @@ fn why_marks_the_event_of_a_step_in_themes_that_cannot_highlight_a_row() {
         window.app.preferences.theme = Theme::new(palette, false);
         let shown = window.keys("1 t 3 t 5 t eeeeeee").shown();
         let row = shown.lines().find(|line| line.contains("refuse to vote for s3"));
-        assert!(row.is_some_and(|row| row.contains("│▌")), "{shown}");
+        assert!(row.is_some_and(|row| row.contains(&format!("│{MARK}"))), "{shown}");
     }
 }

@@ -14,7 +14,7 @@ fn open_with_reply(answer: &'static [u8], words: &[&str], env: &[(&str, &str)]) 
     let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
     let mut pty = Pty::open_with(80, 24, &command, env);
     pty.answer = answer;
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     // On a busy machine, the first frame may come before the reply.
     pty.redraw();
     pty

@@ -1,6 +1,7 @@
 //! The colours, the character set and the mouse mode that the window chooses from the environment.
 
 use crate::support::cli::Folder;
+use crate::support::look::{ClockState, shows_clock};
 use crate::support::pty::Pty;
 use crate::support::shell::shell;
 use std::fs::{self, Permissions};
@@ -10,7 +11,7 @@ use vt100::MouseProtocolMode;
 fn open(variables: &str, options: &str) -> Pty {
     let mut pty =
         Pty::in_a_shell(&format!("unset LC_ALL; exec env {variables} \"$0\" {options}"), &[]);
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     pty
 }
 
@@ -34,7 +35,7 @@ fn without_a_locale_the_window_assumes_that_an_xterm_shows_unicode() {
 #[test]
 fn without_a_locale_a_pipe_gets_ascii() {
     let out = shell(&Folder::with(&[]), "unset LC_ALL; TERM=xterm granary-tui --print").out;
-    assert!(out.contains("PAUSED") && out.is_ascii(), "{out}");
+    assert!(shows_clock(&out, ClockState::Paused) && out.is_ascii(), "{out}");
 }
 
 #[test]

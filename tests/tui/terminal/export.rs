@@ -2,6 +2,7 @@
 
 use crate::support::cli::Folder;
 use crate::support::environment::{clean_command, temp_folder};
+use crate::support::look::{ShownClock, shows_tick};
 use crate::support::preload::Preload;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
@@ -42,15 +43,15 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
     let mut pty = Pty::opened(&["--color", "never"]);
     pty.press("t");
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press("c");
     pty.wait_for("client>");
     pty.press("x \"it's\"\r");
     pty.press("ee");
-    pty.wait_for("in tick 4");
-    // The last line of that frame.
-    pty.wait_for("? help");
-    let frame = pty.shown();
+    let frame = pty.wait_for_frame_where("a part of tick 4", |shown| {
+        ShownClock::read(shown).is_some_and(|clock| clock.tick == Some(4) && clock.is_mid_tick)
+            && shown.contains("? help")
+    });
     pty.press("q");
     let end = pty.end();
     assert_eq!(end.code, 0);
@@ -70,7 +71,7 @@ fn this_moment_is_the_one_on_the_screen_even_if_its_run_has_just_been_opened() {
     ] {
         let mut pty = Pty::opened(&[]);
         pty.press("1tss");
-        pty.wait_for("tick    2");
+        pty.wait_for_tick(2);
         pty.press(line);
         pty.wait_for(shown);
         pty.press("q");
@@ -92,9 +93,9 @@ fn the_commands_printed_on_exit_refer_to_a_saved_run_and_a_lesson_by_name() {
     let folder = temp_folder();
     let name = folder.path().join("mine.play").to_str().expect("its name is text").to_owned();
     let mut pty = Pty::open(160, 40);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press(&format!(":save {name}\r"));
     pty.wait_for("saved as");
     pty.press(&format!(":open {name}\r"));
@@ -117,7 +118,7 @@ fn the_commands_printed_on_exit_refer_to_a_saved_run_and_a_lesson_by_name() {
 fn y_sends_the_replay_command_to_the_terminal_and_promises_nothing() {
     let mut pty = Pty::opened(&[]);
     pty.press("s");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick(1);
     pty.press("y");
     pty.wait_for("copied if your terminal allows it");
     pty.press("\x03");
@@ -145,7 +146,7 @@ fn y_uses_the_desktops_program_only_in_a_local_session() {
         let path = folder.path().to_str().expect("its name is text");
         let env = [("PATH", path), ("SSH_CONNECTION", connection)];
         let mut pty = Pty::open_with(80, 24, &[PROGRAM], &env);
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         pty.press("sy");
         pty.wait_for(if is_local { "copied: granary-tui" } else { "if your terminal allows it" });
         let copied = std::fs::read_to_string(&clipboard).ok();
@@ -159,9 +160,9 @@ fn y_uses_the_desktops_program_only_in_a_local_session() {
 #[test]
 fn a_copy_under_gnu_screen_is_passed_through_to_the_outer_terminal() {
     let mut pty = Pty::open_with(80, 24, &[PROGRAM], &[("STY", "123.pts-0")]);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("s");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick(1);
     pty.press("y");
     pty.wait_for("--do 'set pipeline off; tick'");
     pty.press("\x03");
@@ -178,10 +179,10 @@ fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
     let file = folder.path().join("mine.play");
     let name = file.to_str().expect("its name is text").to_owned();
     let mut pty = Pty::open(160, 40);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("t");
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press("W");
     pty.wait_for("save as: 5-servers-tick-3.play");
     pty.press(&format!("\x15{}\r", name.trim_end_matches(".play")));
@@ -189,7 +190,7 @@ fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
     let saved = std::fs::read_to_string(&file).expect("it is written");
     in_a_shell(&format!("granary-tui run {name}"));
     let again = in_a_shell(&format!("granary-tui {name} --at end --print --size 80x24"));
-    assert!(again.contains("tick    3"), "{again}");
+    assert!(shows_tick(&again, 3), "{again}");
     let changed = saved.replacen("role=leader", "role=follower", 1);
     assert_ne!(saved, changed);
     std::fs::write(&file, &changed).expect("it can be changed");
@@ -228,7 +229,7 @@ fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
     let name = file.display().to_string();
     let Some(library) = Preload::build(FAILING_FCHMOD) else { return };
     let mut pty = Pty::open_with(160, 40, &[PROGRAM], &library.variables());
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("sW");
     pty.wait_for("save as:");
     pty.press(&format!("\x15{name}\r"));
@@ -244,9 +245,9 @@ fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
 fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run() {
     let mut pty = Pty::opened(&[]);
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press("R");
-    pty.wait_for("tick    0");
+    pty.wait_for_tick(0);
     pty.press("q");
     assert_eq!(
         printed_with_headings(&pty.end().written),
@@ -254,11 +255,11 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     );
     let mut pty = Pty::opened(&[]);
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press(":rules\r");
     pty.wait_for("one-vote-per-term");
     pty.press("\r");
-    pty.wait_for("tick    0");
+    pty.wait_for_tick(0);
     pty.press("q");
     let lines = printed_with_headings(&pty.end().written);
     assert!(
@@ -272,9 +273,9 @@ fn a_path_may_be_in_double_quotes() {
     let folder = temp_folder();
     let path = folder.path().join("a b.play");
     let mut pty = Pty::open(160, 40);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press(&format!(":save \"{}\"\r", path.display()));
     pty.wait_for("saved as");
     assert!(path.is_file());
@@ -286,7 +287,7 @@ fn a_path_may_be_in_double_quotes() {
 fn opened_in(folder: &Folder, script: &str) -> Pty {
     let script = format!("cd \"$FOLDER\"; {script}");
     let mut pty = Pty::in_a_shell(&script, &[("FOLDER", &folder.path_string(""))]);
-    pty.wait_for("tick");
+    pty.wait_for_window();
     pty
 }
 
@@ -384,7 +385,7 @@ fn a_tilde_stands_for_the_home_folder_when_saving_and_opening() {
     let home = temp_folder();
     let env = [("HOME", home.path().to_str().expect("a temporary name is text"))];
     let mut pty = Pty::in_a_shell(r#"exec "$0" --do 'set pipeline off; tick 3'"#, &env);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("W~/my\\ run\r");
     pty.wait_for("saved as");
     assert!(home.path().join("my run.play").is_file());

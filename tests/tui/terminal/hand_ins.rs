@@ -21,7 +21,7 @@ fn open(folder: &Folder, arguments: &str) -> Pty {
     let env =
         [("FOLDER", &*folder.path_string("")), ("XDG_STATE_HOME", &*folder.path_string("state"))];
     let mut pty = Pty::open_with(120, 30, &["sh", "-c", &script, PROGRAM], &env);
-    pty.wait_for("tick");
+    pty.wait_for_window();
     pty
 }
 

@@ -1,6 +1,7 @@
 //! The session journal: `--last` restores a session, whenever and however it ended.
 
 use crate::support::environment::temp_folder;
+use crate::support::look::{ClockState, ShownClock, shows_clock};
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::frontends::terminal::session_files::RunFiles;
@@ -49,7 +50,7 @@ fn open(state: &Path, words: &[&str]) -> Pty {
     let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
     let state = state.to_str().expect("a temporary name is text");
     let mut pty = Pty::open_with(SIZE.0, SIZE.1, &command, &[("XDG_STATE_HOME", state)]);
-    pty.wait_for_frame("tick");
+    pty.wait_for_window();
     pty
 }
 
@@ -57,12 +58,10 @@ fn open(state: &Path, words: &[&str]) -> Pty {
 fn run_dependent_lines(frame: &str) -> Vec<String> {
     let mut lines: Vec<String> = frame.lines().map(|line| line.trim_end().to_owned()).collect();
     lines.truncate(usize::from(SIZE.1) - 2);
-    if let Some(header) = lines.first_mut() {
-        let words = header.split_whitespace().filter(|word| {
-            !["RUN", "SLOW", "PAUSED", "IN", "PAST", "max", "▸"].contains(word)
-                && !word.starts_with('x')
-        });
-        *header = words.collect::<Vec<_>>().join(" ");
+    if let Some(header) = lines.first_mut()
+        && let Some(ShownClock { tick, is_mid_tick, other_words, .. }) = ShownClock::read(header)
+    {
+        *header = format!("{tick:?} {is_mid_tick} {}", other_words.join(" "));
     }
     lines
 }
@@ -72,8 +71,7 @@ fn run_dependent_lines(frame: &str) -> Vec<String> {
 /// It opens paused, and several panes look different while the clock runs. So of such a frame, the header and each server's
 /// role, term and timer are compared.
 fn shows_same_run(killed: &str, restored: &str) -> bool {
-    let header = killed.lines().next().unwrap_or_default();
-    if header.contains("RUN") || header.contains("SLOW") {
+    if shows_clock(killed, ClockState::Running) || shows_clock(killed, ClockState::Slowed) {
         header_and_servers(killed) == header_and_servers(restored)
     } else {
         run_dependent_lines(killed) == run_dependent_lines(restored)
@@ -131,7 +129,7 @@ fn each_session_is_kept_in_a_file_that_only_its_owner_can_read() {
     for _ in 0..3 {
         let mut pty = open(state.path(), &[]);
         pty.press("s");
-        pty.wait_for("tick    1");
+        pty.wait_for_tick(1);
         pty.press("q");
         pty.end();
     }
@@ -154,7 +152,7 @@ fn a_window_that_cannot_write_its_journal_works_and_says_so_on_exit() {
     fs::write(&file, "").expect("there is room for a file");
     let mut pty = open(&file, &[]);
     pty.press("sss");
-    pty.wait_for("tick    3");
+    pty.wait_for_tick(3);
     pty.press("q");
     let end = pty.end();
     assert_eq!(end.code, 0);
@@ -168,7 +166,7 @@ fn open_on_a_full_disk(state: &Path) -> Pty {
     let state = state.to_str().expect("a temporary name is text");
     let shell = ["sh", "-c", script, PROGRAM];
     let mut pty = Pty::open_with(SIZE.0, SIZE.1, &shell, &[("XDG_STATE_HOME", state)]);
-    pty.wait_for_frame("tick");
+    pty.wait_for_window();
     // Sent all at once, because a later line would clear the warning.
     pty.press(&":crash s2; restart s2\r".repeat(20));
     pty
@@ -182,16 +180,16 @@ fn the_journal_resumes_once_the_disk_has_space_again() {
     let mut pty = open_on_a_full_disk(state.path());
     pty.wait_for("this run is not saved for --last");
     pty.press(":tick 10\r");
-    pty.wait_for("tick   10");
+    pty.wait_for_tick(10);
     let pid = Pid::from_raw(pty.pid.cast_signed());
     prlimit(pid, Resource::Fsize, getrlimit(Resource::Fsize)).expect("the limit can be lifted");
     // The program retries a second after a failed write. Any longer pause works too.
     pty.read_for(Duration::from_millis(1500));
     pty.press(":tick 30\r");
-    pty.wait_for_frame("tick   40");
+    pty.wait_for_tick(40);
     let shown = pty.kill().map(|frame| run_dependent_lines(&frame));
     let mut again = open(state.path(), &["--last"]);
-    again.wait_for_frame("tick   40");
+    again.wait_for_tick(40);
     assert!(shown.contains(&run_dependent_lines(&again.shown())));
     again.press("q");
     again.end();
@@ -206,7 +204,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
         pty.press(&format!(":submit s1 set k{number} \"{text}{}\"\r", number % 7));
     }
     pty.press("sssb");
-    pty.wait_for("tick    2");
+    pty.wait_for_tick(2);
     pty.redraw();
     let shown = pty.shown();
     pty.press("q");
@@ -214,7 +212,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     let written = String::from_utf8_lossy(&written).replace('\r', "");
     let (_, line) = written.trim_end().rsplit_once("granary-tui ").expect("a line is printed");
     let mut again = open(state.path(), &[line]);
-    again.wait_for("tick    2");
+    again.wait_for_tick(2);
     again.redraw();
     assert_eq!(run_dependent_lines(&again.shown()), run_dependent_lines(&shown));
     again.press("q");
@@ -239,7 +237,7 @@ fn only_old_sessions_are_deleted_from_their_folder() {
     }
     let mut pty = open(state.path(), &[]);
     pty.press("s");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick(1);
     pty.press("q");
     pty.end();
     assert!(foreign.iter().all(|(name, _)| folder.join(name).exists()));
@@ -247,11 +245,11 @@ fn only_old_sessions_are_deleted_from_their_folder() {
 }
 
 /// Makes this many sessions in one window.
-fn make_sessions(state: &Path, count: usize) {
+fn make_sessions(state: &Path, count: u64) {
     let mut pty = open(state, &[]);
     for number in 1..=count {
         pty.press(&format!(":new\r:tick {number}\r"));
-        pty.wait_for_frame(&format!("tick {number:4}"));
+        pty.wait_for_tick(number);
     }
     pty.press("q");
     pty.end();
@@ -294,7 +292,7 @@ fn the_sessions_of_open_windows_are_kept_and_those_of_killed_ones_grow_old() {
     let at_tick = |ticks: u64| {
         let mut pty = open(state.path(), &[]);
         pty.press(&format!(":tick {ticks}\r"));
-        pty.wait_for_frame(&format!("tick  {ticks}"));
+        pty.wait_for_tick(ticks);
         pty
     };
     at_tick(101).kill();
@@ -303,14 +301,14 @@ fn the_sessions_of_open_windows_are_kept_and_those_of_killed_ones_grow_old() {
     let mut first = at_tick(103);
     let mut set_aside = at_tick(104);
     set_aside.press(":new\r");
-    set_aside.wait_for_frame("tick    0");
+    set_aside.wait_for_tick(0);
     make_sessions(state.path(), 35);
     assert_eq!([101, 102, 103, 104].map(is_kept), [true, false, true, true]);
     assert_eq!(fs::read_dir(state.path().join("granary")).expect("it is there").count(), 20 + 3);
 
     first.press("q");
     first.end();
-    open(state.path(), &["--last"]).wait_for("tick  103");
+    open(state.path(), &["--last"]).wait_for_tick(103);
     resumed.kill();
     make_sessions(state.path(), 1);
     assert_eq!([101, 103, 104].map(is_kept), [false, true, true]);

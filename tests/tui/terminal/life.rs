@@ -21,6 +21,7 @@ mod headless;
 mod interruptions;
 
 use crate::support::environment::clean_command;
+use crate::support::look::ClockState;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{ProcessStats, Pty};
 use crate::support::wait::wait_for;
@@ -82,7 +83,7 @@ pub const SITUATIONS: &[(&str, Open)] = &[
 pub fn running(speed: &str) -> Pty {
     let mut pty = Pty::opened(&["--speed", speed]);
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     pty
 }
 
@@ -97,7 +98,7 @@ pub fn blocked_on_output(speed: &str) -> (Pty, Duration) {
     let mut pty = Pty::opened(&["--speed", speed]);
     let begin = Instant::now();
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     // Large frames soon fill the terminal's buffer. A slow machine draws fewer of them, and needs more attempts.
     let since = wait_for("the program to block on its output", || {
         for round in 0..10 {

@@ -12,8 +12,10 @@ mod reload;
 mod results;
 mod saving;
 
+use crate::support::look::{ClockState, MARK, ShownClock, shows_clock, shows_tick, without_margin};
 use crate::support::pty;
 use crate::support::pty::Pty;
+use crate::support::terminal_emulator::emulate;
 use crate::support::wait::wait_until;
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -21,7 +23,7 @@ use std::time::Duration;
 #[test]
 fn the_window_opens_paused_at_tick_0_on_the_alternate_screen() {
     let mut pty = Pty::opened(&[]);
-    assert!(pty.shown().contains("tick    0"));
+    assert!(shows_clock(&pty.shown(), ClockState::Paused) && shows_tick(&pty.shown(), 0));
     assert!(pty.screen().alternate_screen());
     assert!(pty.screen().hide_cursor());
     assert!(pty.screen().bracketed_paste());
@@ -31,7 +33,7 @@ fn the_window_opens_paused_at_tick_0_on_the_alternate_screen() {
     pty.press("q");
     let end = pty.end();
     assert_eq!(end.code, 0);
-    assert!(!end.shown.contains("PAUSED"), "the last screen's content is untouched");
+    assert_eq!(ShownClock::read(&end.shown), None, "the last screen's content is untouched");
 }
 
 #[test]
@@ -41,9 +43,11 @@ fn a_frame_is_written_as_one_synchronized_update() {
     let end = pty.end();
     let written = String::from_utf8_lossy(&end.written);
     let (before, frame) = written.split_once("\x1b[?2026h").expect("a frame begins");
-    assert!(!before.contains("PAUSED"));
+    let painted = |output: &str| emulate(output.as_bytes(), (80, 24)).screen().contents();
+    // Clearing the screen would hide what was painted too early.
+    assert!(before.split("\x1b[2J").all(|part| ShownClock::read(&painted(part)).is_none()));
     let (frame, _) = frame.split_once("\x1b[?2026l").expect("a frame ends");
-    assert!(frame.contains("PAUSED"), "{frame:?}");
+    assert!(shows_clock(&painted(frame), ClockState::Paused), "{frame:?}");
 }
 
 #[test]
@@ -68,7 +72,7 @@ fn the_cursor_is_at_the_caret_of_a_text_field_and_hidden_otherwise() {
 #[test]
 fn the_hidden_cursor_is_on_the_selected_row_of_a_list() {
     let start = ["--do", "elect s1; settle; elect s2"];
-    for (options, marker) in [(&[][..], "▌"), (&["--ascii"], ">")] {
+    for (options, marker) in [(&[][..], MARK), (&["--ascii"], '>')] {
         for (keys, heading) in [("L", "Lessons"), ("!", "Rules"), ("A", "s1"), ("\t", "Network")] {
             let mut pty = Pty::opened(&[&start, options].concat());
             pty.press(keys);
@@ -78,7 +82,7 @@ fn the_hidden_cursor_is_on_the_selected_row_of_a_list() {
                 pty.redraw();
                 let (row, column) = pty.screen().cursor_position();
                 let under_cursor = pty.screen().contents_between(row, column, row, column + 1);
-                assert_eq!(under_cursor, marker, "after {keys:?}:\n{}", pty.shown());
+                assert_eq!(under_cursor, marker.to_string(), "after {keys:?}:\n{}", pty.shown());
                 let is_new = !positions.contains(&(row, column));
                 assert!(pty.screen().hide_cursor() && is_new, "after {keys:?}:\n{}", pty.shown());
                 positions.push((row, column));
@@ -130,10 +134,10 @@ fn the_cell_under_the_cursor_is_not_inverted_because_the_terminal_inverts_it() {
 fn running_moves_the_clock_and_pausing_stops_it() {
     let mut pty = Pty::opened(&[]);
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     pty.wait_for_tick_after(0);
     pty.press(" ");
-    pty.wait_for("PAUSED");
+    pty.wait_for_clock(ClockState::Paused);
     pty.press("q");
     assert_eq!(pty.end().code, 0);
 }
@@ -145,7 +149,7 @@ fn a_resize_redraws_the_whole_screen() {
         pty.resize(width, height);
         pty.clear_screen();
         if width > 40 {
-            pty.wait_for("PAUSED");
+            pty.wait_for_clock(ClockState::Paused);
         }
     }
     pty.press("q");
@@ -215,7 +219,7 @@ fn the_window_still_responds_after_invalid_input_bytes() {
         pty.has_redrawn_since(seen)
     });
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     pty.press("q");
     assert_eq!(pty.end().code, 0);
 }
@@ -228,7 +232,7 @@ fn a_key_read_together_with_esc_counts_as_a_separate_key() {
     pty.press("\x1bs");
     pty.wait_until("the help is closed, and a tick passes", |screen| {
         let shown = screen.contents();
-        shown.contains("tick    1") && !shown.contains("Help")
+        shows_tick(&shown, 1) && !shown.contains("Help")
     });
     pty.press(":tick");
     pty.wait_for(":tick  [N]");
@@ -246,7 +250,7 @@ fn the_window_still_responds_after_a_paste_of_several_megabytes() {
     text.extend(b"\x1b[201~");
     pty.send_large(text);
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     pty.press("q");
     assert_eq!(pty.end().code, 0);
 }
@@ -254,7 +258,7 @@ fn the_window_still_responds_after_a_paste_of_several_megabytes() {
 /// The row of a node on the screen.
 fn row_of(screen: &vt100::Screen, node: &str) -> String {
     let shown = screen.contents();
-    let mut rows = shown.lines().map(|line| line.trim_start_matches(['▌', ' ']));
+    let mut rows = shown.lines().map(without_margin);
     rows.find(|line| line.starts_with(node)).unwrap_or("").to_owned()
 }
 
@@ -272,7 +276,7 @@ fn the_introductory_tour_works_as_documented() {
     pty.press(" ");
     pty.wait_for("s2 leads term 1");
     pty.press(" ");
-    pty.wait_for("PAUSED");
+    pty.wait_for_clock(ClockState::Paused);
     pty.press("cx 5\r");
     pty.wait_until("entry 2 of its log", |screen| row_of(screen, "s2").contains("1  x=5"));
     for _ in 0..6 {
@@ -314,7 +318,8 @@ fn at_full_speed_keys_work_and_ctrl_c_or_sigterm_ends_the_program() {
     let running = || {
         let mut pty = Pty::opened(&["--speed", "max"]);
         pty.press(" ");
-        pty.wait_for("RUN max");
+        let frame = pty.wait_for_clock(ClockState::Running);
+        assert_eq!(ShownClock::of(&frame).speed.as_deref(), Some("max"));
         pty
     };
     let mut pty = running();
@@ -350,17 +355,18 @@ fn esc_stops_a_long_statement_and_q_quits_during_one() {
 #[test]
 fn a_play_opens_paused_and_goes_from_text_to_text() {
     let mut pty = Pty::opened(&["first-election"]);
+    pty.wait_for_clock(ClockState::Paused);
     pty.wait_for("Five servers start with");
     pty.press("\x1b[6~");
     pty.wait_for("There is no leader");
     pty.press("\x1b[6~");
     pty.wait_for("Timeouts are random");
     pty.press("\x1b[6~");
-    pty.wait_for("tick    5");
+    pty.wait_for_tick(5);
     pty.wait_for("s3's election timer");
     pty.press("\x1b[5~");
     pty.wait_for("Timeouts are random");
-    pty.wait_for("tick    0");
+    pty.wait_for_tick(0);
     pty.press(".");
     pty.press("q");
     assert_eq!(pty.end().code, 0);
@@ -383,7 +389,7 @@ fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     pty.press(" ");
     pty.wait_for("leads term");
     pty.press(" ");
-    pty.wait_for("PAUSED");
+    pty.wait_for_clock(ClockState::Paused);
     pty.press("?");
     pty.wait_for("Help");
     assert_sleeps_then_quit(pty);
@@ -395,7 +401,7 @@ fn over_ssh_or_without_motion_the_window_writes_under_25_kb_a_second() {
     for (option, variable) in [("--no-motion", "UNUSED"), ("--no-mouse", "SSH_CONNECTION")] {
         let command = [pty::PROGRAM, "--do", "tick 20; load 3", "--speed", "x16", option];
         let mut pty = Pty::open_with(120, 40, &command, &[(variable, "1")]);
-        pty.wait_for_frame("PAUSED");
+        pty.wait_for_window();
         let size_before = pty.written.len();
         let start = std::time::Instant::now();
         pty.press(" ");

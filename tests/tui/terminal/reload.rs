@@ -1,6 +1,7 @@
 //! Reloading the open play when its file is saved, in the ways that editors save.
 
 use crate::support::cli::Folder;
+use crate::support::look::{ClockState, ShownClock, shows_tick};
 use crate::support::pty::{PROGRAM, Pty};
 use std::fs;
 
@@ -17,7 +18,7 @@ fn start(folder: &Folder, words: &[&str]) -> Pty {
     let state = folder.path_string("state");
     let mut pty =
         Pty::open_with(120, 30, &[&[PROGRAM], words].concat(), &[("XDG_STATE_HOME", &state)]);
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     pty
 }
 
@@ -48,11 +49,21 @@ impl EditedPlay {
         self
     }
 
+    /// Waits for a frame at `tick` that has all of `texts`.
+    fn sees_at(&mut self, tick: u64, texts: &[&str]) -> &mut Self {
+        self.pty.wait_for_frame_where(&format!("tick {tick} with {texts:?}"), |shown| {
+            shows_tick(shown, tick) && texts.iter().all(|text| shown.contains(text))
+        });
+        self
+    }
+
     /// Quits, and resumes with `--last`.
     fn resumed(mut self) -> Self {
         self.press("\x03");
         assert_eq!(self.pty.end().code, 0);
-        Self { pty: start(&self.folder, &["--last"]), folder: self.folder }
+        let mut pty = start(&self.folder, &["--last"]);
+        pty.wait_for_clock(ClockState::Paused);
+        Self { pty, folder: self.folder }
     }
 }
 
@@ -105,10 +116,10 @@ fn an_error_is_shown_with_its_line_and_the_place_is_kept() {
 #[test]
 fn a_user_who_has_acted_is_asked_and_keeps_their_run() {
     let mut editor = EditedPlay::at_birch();
-    editor.press(":tick 17\r").sees(&["tick   17"]);
-    editor.save(&PLAY.replace("Birch", "Beech")).sees(&["type :reload", "tick   17"]);
-    editor.press(":reload\r").sees(&["Beech.", "tick    0"]);
-    editor.press("NNu").sees(&["tick   17"]).press("R").sees(&["tick    0", "type :reload"]);
+    editor.press(":tick 17\r").sees_at(17, &[]);
+    editor.save(&PLAY.replace("Birch", "Beech")).sees_at(17, &["type :reload"]);
+    editor.press(":reload\r").sees_at(0, &["Beech."]);
+    editor.press("NNu").sees_at(17, &[]).press("R").sees_at(0, &["type :reload"]);
 }
 
 #[test]
@@ -120,7 +131,7 @@ fn a_play_from_the_prompt_reloads_in_the_presenter_view_and_spares_a_typed_line(
     // Give the window time to reload, which it must not do yet. Any longer pause works too.
     editor.save(&PLAY.replace("Ash", "Aspen")).pty.read_for(std::time::Duration::from_secs(1));
     editor.press("sh").sees(&[":crash"]).press("\x1b").sees(&["Aspen.", "reloaded"]);
-    assert!(!editor.pty.shown().contains("PAUSED"), "{}", editor.pty.shown());
+    assert_eq!(ShownClock::read(&editor.pty.shown()), None, "{}", editor.pty.shown());
 }
 
 #[test]
@@ -142,7 +153,7 @@ fn a_recording_keeps_its_page_and_a_play_without_texts_its_end() {
         EditedPlay::open(&recording.replace("note \"Ash.\"", "crash s3\nnote \"Ash.\""), &[]);
     editor.press("n").sees(&["Ash."]);
     editor.save(&recording.replace("note \"Ash.\"", "crash s3\nnote \"Aspen.\"")).sees(&["Aspen."]);
-    EditedPlay::open("tick 3\n", &["--at", "end"]).save("tick 3\ntick 4\n").sees(&["tick    7"]);
+    EditedPlay::open("tick 3\n", &["--at", "end"]).save("tick 3\ntick 4\n").sees_at(7, &[]);
 }
 
 #[test]
@@ -183,8 +194,8 @@ fn the_header_marks_an_old_version_until_it_is_replaced() {
     editor.save("elct s1").sees(&["not reloaded"]).press("n").sees(&["Cedar.", "OLD VERSION"]);
     editor.save(&PLAY.replace("Cedar", "Cherry")).sees(&["Cherry."]);
     assert!(!editor.pty.shown().contains("OLD VERSION"));
-    editor.press(":tick 17\r").sees(&["tick   17"]).save(PLAY).sees(&["type :reload"]);
-    editor.press(":tick\r").sees(&["tick   18", "OLD VERSION"]);
+    editor.press(":tick 17\r").sees_at(17, &[]).save(PLAY).sees(&["type :reload"]);
+    editor.press(":tick\r").sees_at(18, &["OLD VERSION"]);
 }
 
 #[test]
@@ -198,6 +209,6 @@ fn the_place_outlasts_a_half_written_file_until_the_user_moves() {
     editor.save(PLAY).sees(&["Ash.", "1 of 3"]);
 
     let mut editor = EditedPlay::open("tick 3\ntick 4\ntick 5\n", &["--at", "line 3"]);
-    editor.sees(&["tick    7"]).save("tick 3\n").sees(&["tick    3"]);
-    editor.save("tick 3\ntick 4\ntick 5\n").sees(&["tick    7"]);
+    editor.sees_at(7, &[]).save("tick 3\n").sees_at(3, &[]);
+    editor.save("tick 3\ntick 4\ntick 5\n").sees_at(7, &[]);
 }

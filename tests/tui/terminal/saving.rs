@@ -13,7 +13,7 @@ fn failing_sync(error: &str) -> Option<Preload> {
 fn open_lesson(data_folder: &str, variables: &[(&str, &str)]) -> Pty {
     let variables = [variables, &[("XDG_DATA_HOME", data_folder)]].concat();
     let mut pty = Pty::open_with(160, 40, &[PROGRAM], &variables);
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     pty.press("L");
     pty.wait_for_frame("Lessons");
     pty.press("\rn");
@@ -85,9 +85,9 @@ fn a_task_that_cannot_be_restored_is_reported_on_exit() {
     ]);
     let command = [PROGRAM, &folder.path_string("task.play"), "--at", "end"];
     let mut pty = Pty::open_with(160, 40, &command, &[("XDG_STATE_HOME", &folder.path_string(""))]);
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     pty.press(":isolate s2; tick 1\r");
-    pty.wait_for_frame("tick    1");
+    pty.wait_for_tick(1);
     pty.press("\x03");
     let shown = pty.end().shown;
     assert!(shown.contains("but not your task"), "{shown}");

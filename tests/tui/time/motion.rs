@@ -1,5 +1,6 @@
 //! While the clock runs slowly, messages travel between ticks, and an election is slowed.
 
+use crate::support::look::{ClockState, ShownClock, shows_clock};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
@@ -16,11 +17,11 @@ pub fn running(line: &str, keys: &str) -> LiveWindow {
     window
 }
 
-/// The ticks that have passed by the time that the header stops saying SLOW for the first time.
+/// The ticks that have passed by the first frame in which the clock is not slowed.
 pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
     let start = window.tick();
     let mut guard = LoopGuard::new("the end of slow motion");
-    while window.shown().contains("SLOW") {
+    while shows_clock(&window.shown(), ClockState::Slowed) {
         guard.count();
         window.run_for(SECOND / 10);
     }
@@ -60,8 +61,9 @@ fn only_the_ticks_of_an_election_are_slowed_and_the_header_says_so() {
     let mut first_frames = BTreeMap::new();
     for (time, frame) in &window.0.device.frames {
         let shown = text(frame);
-        let tick: u64 = shown[14..19].trim().parse().expect("a tick");
-        assert_eq!(shown.contains("SLOW"), matches!(tick, 12 | 13), "{shown}");
+        let clock = ShownClock::of(&shown);
+        let tick = clock.tick.expect("the tick is not rounded");
+        assert_eq!(clock.state == ClockState::Slowed, matches!(tick, 12 | 13), "{shown}");
         first_frames.entry(tick).or_insert(*time);
     }
     let tenths = |tick| (first_frames[&tick] + SECOND / 20) * 10 / SECOND;
@@ -72,7 +74,7 @@ fn only_the_ticks_of_an_election_are_slowed_and_the_header_says_so() {
 fn other_speeds_and_held_votes_are_not_slowed() {
     for (line, keys) in [("tick 12", "+"), ("tick 12", "-"), ("hold s2->*; tick 12", "")] {
         let window = running(line, keys);
-        assert!(window.shown().contains("RUN x"), "{}", window.shown());
+        assert!(shows_clock(&window.shown(), ClockState::Running), "{}", window.shown());
     }
 }
 

@@ -1,6 +1,7 @@
 //! `m` marks a moment, and `Y` returns to it after a question.
 
 use crate::support::lectures::lecture_names;
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::{assert_is_reproduced, write_session};
@@ -51,7 +52,7 @@ fn what_was_tried_is_not_replayed_and_stays_as_a_branch() {
             let mut window = demonstration(servers);
             let marked = moment(window.keys("m Enter"));
             let tried = moment(window.keys("s 1 x s s"));
-            assert_eq!(moment(window.keys(back).misses("IN PAST")), marked);
+            assert_eq!(moment(window.keys(back).assert_clock_is_not(ClockState::InPast)), marked);
             assert_eq!(moment(window.keys(onward)), expected);
             let simulation = &mut window.app.simulation;
             assert_eq!(simulation.history().tree().branch_count(), 2);
@@ -122,7 +123,7 @@ fn marks_of_plays_and_older_sessions_do_not_count() {
     let mut window = reopened(&(older.join("\n") + "\n"));
     assert!(!top_line(&mut window).contains("Y returns"));
     window.keys("Y").sees("nothing to return to");
-    assert_eq!(window.keys("' Old Enter").sees("IN PAST").view().now().0, 1);
+    assert_eq!(window.keys("' Old Enter").assert_clock(ClockState::InPast).view().now().0, 1);
 }
 
 #[test]
@@ -207,7 +208,7 @@ fn returning_pauses_the_clock_and_closes_an_alarm() {
     let mut window = demonstration(3);
     let marked = moment(window.keys("m Enter space"));
     window.pass_ticks(5);
-    assert_eq!(moment(window.keys("Y").sees("PAUSED")), marked);
+    assert_eq!(moment(window.keys("Y").assert_clock(ClockState::Paused)), marked);
     window.line("break one-vote-per-term; elect s1 s3; deliver s1->s2; deliver s3->s2; settle");
     assert!(window.app.ui.alarm.is_open(), "{}", window.shown());
     assert_eq!(moment(window.keys("Y").misses("VIOLATED")), marked);

@@ -1,6 +1,7 @@
 //! Moving back and forth in time: undoing and repeating actions, and that a revisited moment looks the same.
 
 use crate::support::effort::short_or_long;
+use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::history::Moment;
@@ -111,7 +112,7 @@ fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
         window.keys("s").sees("repeat: crash s4").keys("b");
         // Stepping on repeats them.
         window.keys("s s").sees("crashes").misses("O without it").keys("b");
-        window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
+        window.keys("O").assert_clock_is_not(ClockState::InPast).keys("s s s").misses("crashes");
         assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
         window.keys("O");
         assert!(window.status_line().contains("nothing lies ahead"), "{}", window.status_line());

@@ -28,7 +28,7 @@ fn committed() -> TestWindow {
 
 fn focus(window: &mut TestWindow, pane: Pane) {
     for _ in 0..PANES.len() {
-        if window.app.ui.selection.focused_pane() == pane {
+        if window.focused_pane() == pane {
             return;
         }
         window.press(Key::plain(KeyCode::Tab));

@@ -2,6 +2,7 @@
 
 use super::{repetitions, shell_in};
 use crate::support::environment::temp_folder;
+use crate::support::look::ClockState;
 use crate::support::pty::{Pty, signal, stats};
 use granary::play::parse_play;
 use std::fs::File;
@@ -24,13 +25,13 @@ fn opened_to_panic(folder: &Path, place: &str, is_running: bool) -> Pty {
         ("FOLDER", folder.to_str().expect("a temporary name is text")),
     ];
     let mut pty = Pty::in_a_shell(r#"cd "$FOLDER"; exec "$0""#, &env);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("3t");
     pty.press("s");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick(1);
     if is_running {
         pty.press(" ");
-        pty.wait_for("RUN");
+        pty.wait_for_clock(ClockState::Running);
     }
     pty
 }
@@ -137,9 +138,9 @@ const TWICE: &str =
 fn the_next_start_after_a_kill_reports_the_raw_terminal_and_restores_it() {
     for _ in 0..repetitions() {
         let mut pty = Pty::in_a_shell(TWICE, &[]);
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         pty.press("s");
-        pty.wait_for("tick    1");
+        pty.wait_for_tick(1);
         signal(stats::child(pty.pid), "KILL");
         pty.wait_for("killed 137");
         assert!(pty.is_raw(), "nobody could restore it");
@@ -155,7 +156,7 @@ fn the_next_start_after_a_kill_reports_the_raw_terminal_and_restores_it() {
 #[test]
 fn a_sane_terminal_is_not_reported_as_raw() {
     let mut pty = Pty::opened(&[]);
-    let frame = pty.wait_for_frame("PAUSED");
+    let frame = pty.shown();
     assert!(!frame.contains("raw"), "{frame}");
     pty.press("q");
     assert_eq!(pty.end().code, 0);
@@ -174,7 +175,7 @@ fn save(script: &str, folder: &Path, keys: &str) -> Pty {
         ("STATEMENTS", instructions.as_str()),
     ];
     let mut pty = Pty::in_a_shell(script, &env);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press("W");
     pty.wait_for("save as");
     pty.press(&format!("\x15mine\r{keys}"));
@@ -240,7 +241,7 @@ fn a_slow_restore_does_not_clear_the_main_screen() {
     let name = folder.path().to_str().expect("a temporary name is text");
     let env = [library.variables(), [("GRANARY_PANIC_ON_KEY", "Y"), ("FOLDER", name)]].concat();
     let mut pty = Pty::in_a_shell(r#"cd "$FOLDER"; exec "$0""#, &env);
-    pty.wait_for_frame("PAUSED");
+    pty.wait_for_window();
     pty.press("Y");
     assert_eq!(pty.end().code, 101);
 }

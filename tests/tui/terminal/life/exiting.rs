@@ -3,6 +3,7 @@
 use super::{SITUATIONS, blocked_on_output, measure, running};
 use crate::support::effort::short_or_long;
 use crate::support::environment::temp_folder;
+use crate::support::look::ClockState;
 use crate::support::pty::{Exit, Pty, stats};
 use std::time::{Duration, Instant};
 
@@ -41,7 +42,7 @@ fn the_quit_key_restores_the_terminal() {
 fn a_terminal_without_an_alternate_screen_is_cleared_on_exit() {
     let mut pty = Pty::opened(&[]);
     pty.press("s");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick(1);
     pty.press("q");
     let written = pty.end().written;
     let written = String::from_utf8_lossy(&written).replace("\x1b[?1049", "\x1b[?9999");
@@ -87,7 +88,7 @@ fn a_shell_sees_the_signals_number() {
     for (name, code) in SIGNALS {
         // Some shells die by the signal that killed their last command, so a further command follows.
         let mut pty = Pty::in_a_shell(r#""$0"; echo "code $?""#, &[]);
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         crate::support::pty::signal(stats::child(pty.pid), name);
         let end = pty.end();
         assert!(end.shown.contains(&format!("code {code}")), "{}", end.shown);
@@ -139,10 +140,12 @@ fn closed_where_sighup_is_ignored(words: &str, keys: &str) -> (Duration, Duratio
     );
     let path = file.to_str().expect("a temporary name is text");
     let mut pty = Pty::in_a_shell(&script, &[("FILE", path)]);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty.press(keys);
     match keys {
-        " " => pty.wait_for("RUN"),
+        " " => {
+            pty.wait_for_clock(ClockState::Running);
+        }
         "?" => pty.wait_for("Help"),
         _ => {}
     }
@@ -168,7 +171,7 @@ fn seconds(time: &str) -> f64 {
 fn closing_the_terminal_ends_the_program_if_it_inherits_an_ignored_sighup() {
     measure(NOTICES_WITHIN, "closed, born to ignore SIGHUP", || {
         let mut pty = Pty::in_a_shell(r#"trap "" HUP; stty eof undef; exec "$0""#, &[]);
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         let (exit, at) = pty.close(|| ());
         assert_ended_by(exit, 129);
         exit.at - at

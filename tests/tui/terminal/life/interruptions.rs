@@ -1,6 +1,7 @@
 //! Interruptions that the program must survive: suspend and resume, resize storms, and a terminal that is not read.
 
 use super::{blocked_on_output, measure, repetitions, running, thorough_or_short};
+use crate::support::look::{ClockState, shows_clock};
 use crate::support::pty::{ProcessStats, Pty, signal, stats};
 use crate::support::wait::{Deadline, TIMEOUT, wait_for};
 use std::time::{Duration, Instant};
@@ -22,7 +23,7 @@ const SCRIPT_AS_JOB: &str = r#"set -m; sh -c '"$0" --speed x1/4; exit $?' "$0"; 
 /// Starts the program under a script such as [`JOB`], and waits for its first frame.
 fn opened_as_a_job(script: &str) -> Pty {
     let mut pty = Pty::in_a_shell(script, &[]);
-    pty.wait_for("PAUSED");
+    pty.wait_for_window();
     pty
 }
 
@@ -36,7 +37,7 @@ fn assert_clock(ticks: u64, ran: Duration, ticks_in_1000_s: u128) {
 fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     let begin = Instant::now();
     pty.press(" ");
-    pty.wait_for("RUN");
+    pty.wait_for_clock(ClockState::Running);
     stop(&mut pty);
     pty.wait_for("stopped");
     let ran_before = begin.elapsed();
@@ -47,9 +48,9 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     std::thread::sleep(thorough_or_short(Duration::from_secs(3), Duration::from_millis(1100)));
     let begin = Instant::now();
     pty.press("\r");
-    pty.wait_for_frame("RUN");
+    pty.wait_for_clock(ClockState::Running);
     pty.press(" ");
-    let frame = pty.wait_for_frame("PAUSED");
+    let frame = pty.wait_for_clock(ClockState::Paused);
     assert_clock(pty.tick(), ran_before + begin.elapsed(), SLOW);
     assert!(pty.screen().alternate_screen() && pty.screen().hide_cursor());
     assert!(pty.screen().bracketed_paste() && pty.is_raw());
@@ -111,7 +112,7 @@ fn assert_kill_ends_job(start: &str, stop: impl Fn(&mut Pty)) {
 #[test]
 fn kill_ends_a_stopped_job() {
     let ctrl_z = |pty: &mut Pty| {
-        pty.wait_for("PAUSED");
+        pty.wait_for_window();
         pty.press("\x1a");
     };
     for _ in 0..repetitions() {
@@ -119,7 +120,7 @@ fn kill_ends_a_stopped_job() {
         assert_kill_ends_job(r#""$0"; bg; wait %1"#, ctrl_z);
         assert_kill_ends_job(r#""$0" & wait %1"#, |_| {});
         assert_kill_ends_job(r#""$0""#, |pty| {
-            pty.wait_for("PAUSED");
+            pty.wait_for_window();
             signal(stats::child(pty.pid), "STOP");
         });
     }
@@ -138,7 +139,7 @@ fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
         let begin = Instant::now();
         pty.press(" ");
         let mut stood = Duration::ZERO;
-        pty.wait_for("RUN");
+        pty.wait_for_clock(ClockState::Running);
         for _ in 0..5 {
             pty.signal("STOP");
             ProcessStats::wait_until_stopped(pty.pid);
@@ -151,10 +152,10 @@ fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
             stood += stopped.elapsed();
             pty.signal("CONT");
             pty.clear_screen();
-            pty.wait_for_frame("RUN");
+            pty.wait_for_clock(ClockState::Running);
         }
         pty.press(" ");
-        pty.wait_for_frame("PAUSED");
+        pty.wait_for_clock(ClockState::Paused);
         assert_clock(pty.tick(), begin.elapsed().saturating_sub(stood), FAST);
         pty.press("\x03");
         assert_eq!(pty.end().code, 0);
@@ -191,7 +192,7 @@ fn the_frame_is_unchanged_after_a_resize_storm() {
                 let shown = screen.contents();
                 match keys {
                     "?" => shown.contains("Help"),
-                    _ => keys.is_empty() || shown.contains("tick"),
+                    _ => shown.contains(keys),
                 }
             });
             pty.press("\x0c");
@@ -214,8 +215,8 @@ fn settled_frame(pty: &mut Pty) -> String {
     let deadline = Deadline::start();
     loop {
         pty.clear_screen();
-        pty.press("\x0c");
-        let frame = pty.wait_for_frame("tick");
+        pty.redraw();
+        let frame = pty.shown();
         if frame == last {
             return frame;
         }
@@ -233,10 +234,10 @@ fn a_resize_storm_at_full_speed_ends_in_a_complete_frame() {
         pty.press(" ");
         pty.wait_until("paused at the last size", |screen| {
             let shown = screen.contents();
-            shown.contains("PAUSED") && shown.contains("space run")
+            shows_clock(&shown, ClockState::Paused) && shown.contains("space run")
         });
         let frame = settled_frame(&mut pty);
-        assert!(frame.contains("PAUSED") && frame.lines().count() <= 24);
+        assert!(shows_clock(&frame, ClockState::Paused) && frame.lines().count() <= 24);
         pty.press("?");
         pty.wait_for("Help");
         pty.press("\x1b");
@@ -252,7 +253,7 @@ fn the_program_responds_in_a_terminal_of_size_zero() {
         let mut pty = Pty::opened(&[]);
         pty.resize(0, 0);
         pty.press("s");
-        pty.wait_for("tick    1");
+        pty.wait_for_tick(1);
         pty.press("q");
         assert_eq!(pty.end().code, 0);
     }
@@ -274,11 +275,11 @@ fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
         // Drain the earlier output first. It need not fall silent: messages move between ticks.
         pty.read_for(Duration::from_millis(100));
         pty.press(" ");
-        pty.wait_for_frame("PAUSED");
+        pty.wait_for_clock(ClockState::Paused);
         assert_clock(pty.tick(), ran_before + again.elapsed(), SLOW);
         pty.resize(80, 24);
         let frame = settled_frame(&mut pty);
-        assert!(frame.contains("PAUSED") && frame.contains("s tick"), "{frame}");
+        assert!(shows_clock(&frame, ClockState::Paused) && frame.contains("s tick"), "{frame}");
         pty.press("q");
         assert_eq!(pty.end().code, 0);
     }
@@ -295,7 +296,7 @@ fn keys_pressed_while_the_terminal_is_unread_are_handled_afterwards() {
         assert!(after.memory <= before.memory + MEMORY_MORE_MAX);
         let begin = Instant::now();
         pty.press(" ");
-        pty.wait_for_frame("PAUSED");
+        pty.wait_for_clock(ClockState::Paused);
         pty.press("\x03");
         assert_eq!(pty.end().code, 0);
         begin.elapsed()
