@@ -4,6 +4,7 @@ pub mod drawing;
 pub mod hangs;
 pub mod isolation;
 pub mod layers;
+pub mod look;
 pub mod manual_pictures;
 pub mod session_structure;
 pub mod texts;
