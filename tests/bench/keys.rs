@@ -10,6 +10,10 @@
 #[allow(dead_code, reason = "tests need more of it")]
 mod environment;
 #[cfg(unix)]
+#[path = "../support/look.rs"]
+#[allow(dead_code, reason = "tests need more of it")]
+mod look;
+#[cfg(unix)]
 #[path = "../support/pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
 mod pty;
@@ -85,7 +89,7 @@ fn followed(pty: &mut Pty) -> Vec<f64> {
     for count in (1..).take(KEYS) {
         let begin = Instant::now();
         pty.press("J");
-        pty.wait_for_frame(&format!("tick {}", first_tick + count * interval));
+        pty.wait_for_tick(first_tick + count * interval);
         waited.push(begin.elapsed().as_secs_f64() * 1000.0);
         thread::sleep(Duration::from_millis(33).saturating_sub(begin.elapsed()));
     }

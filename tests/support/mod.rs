@@ -12,7 +12,6 @@ pub mod golden;
 pub mod lectures;
 pub mod left_out;
 pub mod lines;
-#[cfg(not(unix))]
 pub mod look;
 pub mod loops;
 pub mod play_files;
@@ -28,6 +27,3 @@ pub mod shell;
 pub mod terminal_emulator;
 pub mod wait;
 pub mod window;
-
-#[cfg(unix)]
-pub use pty::look;

@@ -1,7 +1,4 @@
 //! The table of all panes. This module uses it to draw them, and to find the target of a click.
-//!
-//! A session file names the focused pane by the last word of the pane's name, so among the fixed panes that word must
-//! be unique, and must not change.
 
 use super::bars::{footer, status_line};
 use super::reading_column;

@@ -4,9 +4,6 @@
 //! and `stats` inspects the running process.
 
 mod end;
-// Declared here, because a benchmark includes this folder without the other helpers.
-#[path = "../look.rs"]
-pub mod look;
 pub mod stats;
 
 pub use super::environment::PROGRAM;
@@ -14,8 +11,8 @@ pub use end::Exit;
 pub use stats::ProcessStats;
 
 use super::environment::{self, clean_command};
+use super::look::{ClockState, ShownClock, shows_clock, shows_tick};
 use super::wait::{self, Deadline, with_timeout};
-use look::{ClockState, ShownClock, shows_clock, shows_tick};
 use portable_pty::{CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use std::ffi::OsStr;
 use std::io::{Read, Write};
