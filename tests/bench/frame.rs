@@ -1,5 +1,5 @@
-//! Frame benchmark: composing a frame, writing it, and the first frame. Prints one metric per line: `name value unit  min=
-//! max= n=`.
+//! Frame benchmark: building the picture, composing a frame, writing it, and the first frame. Prints one metric per line:
+//! `name value unit  min= max= n=`.
 //!
 //! A frame's cost must not depend on the log's length, so each is measured with a thousand and a million entries. `cargo
 //! bench --bench frame` runs all metrics. Words after `--` select those whose name contains one of them.
@@ -18,6 +18,7 @@ use granary::tui::frontends::window::{Device, Window};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key};
 use granary::tui::toolkit::print::write_changes;
+use granary::tui::view_model::picture::Scope;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::hint::black_box;
@@ -27,6 +28,8 @@ type Size = (u16, u16);
 /// The sizes of the frames; the first frame is measured at the last one.
 const SIZES: [Size; 3] = [(80, 24), (120, 40), (200, 60)];
 const SIZE: Size = SIZES[2];
+/// As many entries and keys as the largest frame could show.
+const SCOPE: Scope = Scope::newest(60, 40);
 /// Frames in one measurement.
 const FRAMES: u32 = 500;
 /// First frames in one measurement.
@@ -50,6 +53,17 @@ fn main() {
             }
         }
     }
+    for entries in [1_000, 1_000_000] {
+        for (what, app_with) in [("writing", app as fn(u64) -> App), ("conflict", app_in_conflict)]
+        {
+            let name = format!("picture-{what}/granary/e{entries}");
+            if is_wanted(&name) {
+                let app = app_with(entries);
+                let mut build = || _ = black_box(app.view().picture(SCOPE));
+                report(&name, "us", 1, &measured(FRAMES, &mut build));
+            }
+        }
+    }
     let name = format!("first-frame/granary/{}x{}", SIZE.0, SIZE.1);
     if is_wanted(&name) {
         report(&name, "us", 1, &measured(STARTS, &mut first_frame));
@@ -59,10 +73,30 @@ fn main() {
 /// A cluster of five with about `entries` entries in each log, a leader, and a writing client.
 fn app(entries: u64) -> App {
     let old = entries - 10;
+    app_after(
+        &format!(
+            "cluster 5; preset all term=1 log=[1x{old}] commit={old}; elect s1; settle; load 1; tick 9"
+        ),
+        entries,
+    )
+}
+
+/// Like [`app`], but the second half of two logs conflicts. One of those servers has just deleted it, and the other is cut off.
+fn app_in_conflict(entries: u64) -> App {
+    let half = entries / 2;
     let text = format!(
-        "cluster 5\npreset all term=1 log=[1x{old}] commit={old}\nelect s1\nsettle\nload 1\ntick 9\n"
+        "cluster 5; set batch 1; preset s1 s2 s3 term=3 log=[1x{half} 3x{half}] commit={entries}
+        preset s4 s5 log=[1x{half} 2x{half}] commit={half}; isolate s5; elect s1; tick 8"
     );
-    let play = parse_play(&text).expect("the play can be read");
+    let app = app_after(&text, entries);
+    let picture = app.view().picture(SCOPE);
+    assert!(picture.rows[3].log.deleted.is_some() && picture.rows[4].log.first_conflict.is_some());
+    app
+}
+
+/// Runs a play whose leader ends with about `entries` entries.
+fn app_after(text: &str, entries: u64) -> App {
+    let play = parse_play(text).expect("the play can be read");
     let name = "bench".to_owned();
     let mut app = App::new(Simulation::open(OpenPlay::new(name, play)));
     frame(&mut app, SIZE);
