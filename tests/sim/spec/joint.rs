@@ -16,7 +16,7 @@ use granary::node::Event;
 use granary::node::event::{ChangeDenial, IfJoint, JointStep, MembersCause, StepDown};
 
 /// The index that a request waits for until `C_new` is appended. No entry has it.
-const NOT_APPENDED: u64 = 0;
+pub const NOT_APPENDED: u64 = 0;
 
 /// A leader appends `C_old,new` for any new set of voters, even if only one server differs. A learner that is named becomes
 /// a voter, and the others stay learners.

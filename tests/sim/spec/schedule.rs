@@ -48,6 +48,7 @@ pub struct CheckedCluster {
     pub cluster: Cluster,
     pub spec: Spec,
     buffer: EventBuffer,
+    actions: Vec<Action>,
     trail: Vec<u64>,
     kinds: Vec<&'static str>,
 }
@@ -56,7 +57,14 @@ impl CheckedCluster {
     pub fn new(setup: &Setup) -> Self {
         let cluster = Cluster::new(setup.clone());
         let spec = Spec::new(setup, cluster.view());
-        Self { cluster, spec, buffer: EventBuffer::default(), trail: Vec::new(), kinds: Vec::new() }
+        Self {
+            cluster,
+            spec,
+            buffer: EventBuffer::default(),
+            actions: Vec::new(),
+            trail: Vec::new(),
+            kinds: Vec::new(),
+        }
     }
 
     /// Runs an action, which may be impossible, and checks every step of it.
@@ -64,6 +72,7 @@ impl CheckedCluster {
         let Ok(mut plan) = Plan::new(action, &self.cluster) else {
             return Ok(());
         };
+        self.actions.push(action.clone());
         let mut guard = LoopGuard::for_steps("the end of the action");
         while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.buffer) {
             guard.count();
@@ -104,6 +113,9 @@ fn hash_of_step(events: &[ClusterEvent]) -> u64 {
 
 /// The result of a run: accepted, or rejected with a message at its last step.
 pub struct Run {
+    pub setup: Setup,
+    /// The actions that were possible.
+    pub actions: Vec<Action>,
     pub verdict: Verdict,
     pub events: u64,
     /// The hash of each step's events.
@@ -121,6 +133,8 @@ pub fn run(rules: Rules, changes: Changes, seed: u64) -> Run {
     let mut watched = CheckedCluster::new(&setup);
     let verdict = act_at_random(&mut watched, changes, &mut rng);
     Run {
+        setup,
+        actions: watched.actions,
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
         events: watched.spec.last_event,
         trail: watched.trail,

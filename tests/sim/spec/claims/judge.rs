@@ -302,7 +302,7 @@ impl Judge<'_> {
     }
 
     /// The servers that `s` reaches both ways.
-    fn reached(&self, s: &Server) -> Ids {
+    pub fn reached(&self, s: &Server) -> Ids {
         let network = self.run.view().network();
         let passes = |from: u64, to: u64| {
             let (a, b) = (NodeId(from), NodeId(to));

@@ -7,6 +7,8 @@
 //! screen has a claim. [`waiting`] tries what answers say that time will bring, and [`reasons`] checks why a delivery is
 //! said to have had its effect. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
 //!
+//! [`model`] judges the typed picture, from which slides are made, and what a question or a role play hides in it.
+//!
 //! A claim that cannot be judged is counted as waived, in [`coverage`], and each kind must be judged in most of its
 //! cases. With `-- --nocapture`, the test prints the share for each kind.
 
@@ -21,6 +23,7 @@ mod elections;
 mod joint;
 mod judge;
 mod latency;
+mod model;
 mod now;
 mod ordinary_runs;
 mod pane_text;

@@ -1,0 +1,128 @@
+//! Pictures of moments that random runs rarely reach, and of what the specification does not know.
+
+use super::{assert_judged, judge_play};
+use crate::support::window::TestWindow;
+use granary::ids::{Index, NodeId};
+use granary::tui::toolkit::picture::{Notice, Picture, Selection, Transit};
+use granary::tui::view_model::picture::Scope;
+
+const SCOPE: Scope = Scope::newest(20, 8);
+
+/// s4's #2 and #3 conflict with what the others have committed.
+const CONFLICT: &str = "cluster 4; elect s4; settle; isolate s4; submit s4 Town=Ulm Town=Graz
+    elect s2; settle; submit s2 Town=Bergen; settle";
+
+fn with_picture<T>(window: &mut TestWindow, scope: Scope, read: impl Fn(Picture<'_>) -> T) -> T {
+    window.layout();
+    read(window.app.view().picture(scope))
+}
+
+#[test]
+fn a_violation_is_judged_and_hidden_at_a_question() {
+    let coverage =
+        judge_play("cluster 3; elect s1; settle; break one-change-at-a-time; add s4; add s5; tick");
+    assert_judged(&coverage, &["violation", "question"]);
+}
+
+#[test]
+fn a_stale_answer_is_marked_only_for_an_observer() {
+    let play = "cluster 3; elect s1; settle; submit s1 tide=low; settle; isolate s1
+        elect s2; settle; submit s2 tide=high; settle; peek s1 tide";
+    judge_play(play);
+    let mut window = TestWindow::playing(play);
+    window.press_until(".", |window| window.is_at_end_of_play());
+    let text = with_picture(&mut window, SCOPE, |picture| format!("{:?}", picture.requests));
+    assert!(text.contains("is_stale: true"), "{text}");
+}
+
+#[test]
+fn a_repair_is_judged_at_every_step() {
+    for pipeline in ["on", "off"] {
+        let steps = "; step".repeat(40);
+        let coverage = judge_play(&format!(
+            "cluster 3; set pipeline {pipeline}; preset s1 s2 log=[1 1 3 3]; preset s3 log=[1 2 2]
+            elect s1{steps}"
+        ));
+        assert_judged(&coverage, &["pending check", "failed check", "passed check", "deletion"]);
+    }
+}
+
+#[test]
+fn a_note_can_bring_a_conflict_back_to_a_question() {
+    for (note, expected) in [("Look closely.", None), ("s4 has a conflict (!).", Some(Index(2)))] {
+        let play = format!(
+            "{CONFLICT}; note \"{note}\"\nask \"Who wins?\" | *\"s2\" | \"s4\"\nanswer \"s2.\""
+        );
+        let mut window = TestWindow::playing(&play);
+        let conflict = |picture: Picture<'_>| picture.rows[3].log.first_conflict;
+        assert_eq!(with_picture(window.keys("PgDn"), SCOPE, conflict), expected, "{note}");
+        assert!(window.keys("PgDn").is_at_question());
+        let bracketed = Scope { brackets_committed: true, ..SCOPE };
+        assert_eq!(with_picture(&mut window, bracketed, conflict), Some(Index(2)), "{note}");
+    }
+}
+
+#[test]
+fn a_played_server_sees_only_the_message_that_it_is_asked_about() {
+    let mut window = TestWindow::of(5);
+    window.line("latency s4 2").line("cut s1 s5").line("be s3").line("elect s1 s2");
+    let is_asked = |window: &mut TestWindow| {
+        window.app.view().playing_as.is_some_and(|played| played.question().is_some())
+    };
+    window.press_until("s", is_asked);
+    assert!(window.view().flight_count() > 1);
+    with_picture(&mut window, SCOPE, |picture| {
+        let [wire] = &picture.network.wires[..] else { panic!("{:?}", picture.network) };
+        assert_eq!((wire.to, wire.fault, wire.latency), (NodeId(3), None, 0));
+        assert!(matches!(&wire.messages[..], [message] if message.contents.is_some()));
+        assert!(picture.notices.contains(&Notice::RolePlay {
+            server: NodeId(3),
+            right: 0,
+            answered: 0
+        }));
+    });
+}
+
+#[test]
+fn a_picture_has_the_selection_and_what_a_text_points_at() {
+    let mut window = TestWindow::playing(&format!("{CONFLICT}; note \"[s4's #2-3] and [s1].\""));
+    with_picture(window.keys("PgDn 3"), SCOPE, |picture| {
+        let selection = Selection { server: NodeId(3), index: None, message: None };
+        assert_eq!(picture.selection, Some(selection));
+        let servers: Vec<_> = picture.rows.iter().map(|row| row.is_pointed_at).collect();
+        assert_eq!(servers, [true, false, false, false]);
+        let entries = picture.rows[3].log.tiles.iter().map(|tile| tile.marks.is_pointed_at);
+        assert_eq!(Vec::from_iter(entries), [false, true, true]);
+    });
+}
+
+#[test]
+fn a_picture_of_long_logs_has_only_its_scope_and_still_names_an_early_conflict() {
+    let mut window = TestWindow::playing(
+        "cluster 3; preset s1 s2 term=3 log=[1x5 3x99995] commit=100000; preset s3 log=[1x5 2x70000]",
+    );
+    let middle = Scope { through: Some(Index(80_000)), ..SCOPE };
+    for (scope, ends) in [(SCOPE, [100_000, 100_000, 70_005]), (middle, [80_000, 80_000, 70_005])] {
+        with_picture(&mut window, scope, |picture| {
+            for (row, end) in picture.rows.iter().zip(ends) {
+                let indexes: Vec<_> = row.log.tiles.iter().map(|tile| tile.index.0).collect();
+                assert_eq!(indexes, Vec::from_iter(end - 19..=end));
+            }
+            assert_eq!(picture.rows[2].log.first_conflict, Some(Index(6)));
+        });
+    }
+}
+
+#[test]
+fn a_crowd_of_messages_is_counted_and_the_selected_one_is_listed() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; hold s1->s2; repeat 400: heartbeat s1").keys("Tab End");
+    let (count, selected) = (window.view().flight_count(), window.selected_message());
+    with_picture(&mut window, SCOPE, |picture| {
+        let listed: Vec<_> = picture.network.wires.iter().flat_map(|wire| &wire.messages).collect();
+        assert!(listed.len() < count / 2);
+        assert_eq!(listed.len() + picture.network.unlisted_messages, count);
+        let selected = listed.iter().find(|message| Some(message.number) == selected);
+        assert_eq!(selected.map(|message| message.transit), Some(Transit::Held));
+    });
+}

@@ -1,0 +1,122 @@
+//! Judges the network: its sides, the faults of its wires, and their messages.
+
+use super::super::super::ids::Ids;
+use super::super::super::state::{Body, Verdict};
+use super::super::now::loses;
+use super::super::truth::ids;
+use super::{Judge, same};
+use granary::transport::MessageKind;
+use granary::tui::toolkit::picture::{LinkFault, Message, Network, Transit, Wire};
+use std::collections::BTreeSet;
+
+pub const KINDS: &[&str] =
+    &["partition", "cut", "latency", "verdict", "hidden verdict", "held message", "lost message"];
+
+impl Judge<'_> {
+    pub(super) fn network(&mut self) -> Verdict {
+        let network = &self.picture.network;
+        if !self.sees_all() {
+            return same("the network", network, &Network::default());
+        }
+        if !self.truth.follows {
+            return Ok(());
+        }
+        self.sides()?;
+        let spec = &self.truth.spec;
+        let link = |wire: &Wire| (wire.from.0, wire.to.0);
+        let cuts = network.wires.iter().filter(|wire| wire.fault == Some(LinkFault::Cut));
+        same("the cuts", &cuts.map(link).collect(), &spec.cut)?;
+        self.count("cut", !spec.cut.is_empty());
+        let slow = network.wires.iter().filter(|wire| wire.latency > 0);
+        let slow: Vec<_> = slow.map(|wire| (link(wire), wire.latency)).collect();
+        let expected = spec.latency.iter().filter(|((from, to), ticks)| from != to && **ticks > 0);
+        same("the latencies", &slow, &expected.map(|(link, ticks)| (*link, *ticks)).collect())?;
+        self.count("latency", !slow.is_empty());
+
+        let mut in_flight = BTreeSet::new();
+        for wire in &network.wires {
+            let is_blocked = matches!(wire.fault, Some(LinkFault::Cut | LinkFault::Lose));
+            same("a blocked wire", &is_blocked, &!self.passes(wire.from.0, wire.to.0))?;
+            for message in &wire.messages {
+                self.message(wire, message).map_err(|why| format!("{}: {why}", message.number))?;
+                in_flight.extend((message.transit != Transit::Lost).then_some(message.number));
+            }
+        }
+        let count = in_flight.len() + network.unlisted_messages;
+        same("the number of messages", &count, &spec.messages.len())
+    }
+
+    fn passes(&self, from: u64, to: u64) -> bool {
+        !loses(self.truth, self.run.view(), from, to)
+    }
+
+    fn sides(&mut self) -> Verdict {
+        let sides: Vec<_> = self.picture.network.sides.iter().map(|side| ids(*side)).collect();
+        let mut expected: Vec<Ids> = Vec::new();
+        for s in self.truth.spec.servers.values() {
+            let mut side: Ids = [s.id].into_iter().collect();
+            for _ in 0..self.truth.spec.servers.len() {
+                let is_linked = |a, b| a == b || self.passes(a, b) || self.passes(b, a);
+                side = self.truth.servers_where(|it| side.iter().any(|id| is_linked(*id, it.id)));
+            }
+            // A side on which no server runs is left out if it has no members either.
+            let runs = self.truth.servers_where(|it| side.contains(&it.id) && it.up && !it.paused);
+            let has_founder =
+                self.truth.removed.is_empty() && side[0] <= self.run.view().setup().nodes;
+            let is_needed = !runs.is_empty() || has_founder || sides.contains(&side);
+            if is_needed && !expected.contains(&side) {
+                expected.push(side);
+            }
+        }
+        self.count("partition", expected.len() > 1);
+        same("the sides", &sides, &if expected.len() > 1 { expected } else { Vec::new() })
+    }
+
+    fn message(&mut self, wire: &Wire, message: &Message) -> Verdict {
+        let packet = self.truth.spec.messages.get(&message.number.0);
+        same("being lost", &(message.transit == Transit::Lost), &packet.is_none())?;
+        self.count("lost message", packet.is_none());
+        if let Some((_, summary)) = message.contents.filter(|_| !self.is_observer()) {
+            let is_vote =
+                matches!(message.kind, MessageKind::VoteReply | MessageKind::PreVoteReply);
+            demand!(!is_vote && summary.is_yes() != Some(false), "its verdict is given away");
+        }
+        let Some(packet) = packet else { return Ok(()) };
+        same("its wire", &(wire.from.0, wire.to.0), &(packet.from, packet.to))?;
+        let is_held = message.transit == Transit::Held;
+        demand!(is_held || !self.server(wire.to).paused, "it moves to a paused server");
+        self.count("held message", is_held);
+
+        let (kind, verdict) = kind_and_verdict(&packet.body);
+        same("its kind", &message.kind, &kind)?;
+        let is_vote = matches!(packet.body, Body::Vote { .. } | Body::WouldVote { .. });
+        let is_secret = !self.is_observer() && (is_vote || verdict == Some(false));
+        self.count(if is_secret { "hidden verdict" } else { "verdict" }, verdict.is_some());
+        let shown = message.contents.map(|(term, summary)| (term.0, summary.is_yes()));
+        same("its term and verdict", &shown, &(!is_secret).then_some((packet.term, verdict)))?;
+        let may_be_routine = kind == MessageKind::Heartbeat
+            || matches!(packet.body, Body::Ack { prev_index, match_index } if prev_index == match_index);
+        demand!(may_be_routine || !message.is_routine, "it is not routine");
+        let stands_out = kind == MessageKind::Heartbeat && !message.is_routine;
+        demand!(self.is_observer() || !stands_out, "it gives its coming rejection away");
+        Ok(())
+    }
+}
+
+fn kind_and_verdict(body: &Body) -> (MessageKind, Option<bool>) {
+    match body {
+        Body::Ask { .. } => (MessageKind::Vote, None),
+        Body::Vote { granted } => (MessageKind::VoteReply, Some(*granted)),
+        Body::Append { entries, .. } if entries.is_empty() => (MessageKind::Heartbeat, None),
+        Body::Append { .. } => (MessageKind::Append, None),
+        Body::Ack { .. } => (MessageKind::AppendReply, Some(true)),
+        Body::Refusal { .. } => (MessageKind::AppendReply, Some(false)),
+        Body::TimeoutNow => (MessageKind::TimeoutNow, None),
+        Body::AskFirst { .. } => (MessageKind::PreVote, None),
+        Body::WouldVote { granted, .. } => (MessageKind::PreVoteReply, Some(*granted)),
+        Body::Snapshot { .. } => (MessageKind::Snapshot, None),
+        Body::Installed { .. } => (MessageKind::SnapshotReply, None),
+        Body::AskIndex { .. } => (MessageKind::ReadIndex, None),
+        Body::Index { index, .. } => (MessageKind::ReadIndexReply, Some(index.is_some())),
+    }
+}

@@ -1,0 +1,70 @@
+//! Judges the stores: the keys, each server's values and sessions, and which servers agree.
+
+use super::super::super::state::{Server, Verdict};
+use super::{Judge, same};
+use granary::command::Command;
+use granary::log::wire::decode_command;
+use granary::tui::toolkit::picture::{Row, Value};
+
+pub const KINDS: &[&str] = &["value", "session", "stores that differ", "keys out of scope"];
+
+impl Judge<'_> {
+    pub(super) fn store(&mut self, row: &Row<'_>, s: &Server) -> Verdict {
+        same("having a store", &row.store.is_some(), &s.up)?;
+        let Some(store) = &row.store else { return Ok(()) };
+        let keys = &self.picture.stores.keys;
+        let values: Vec<_> = store.values.iter().map(|it| it.map(|value| value.bytes)).collect();
+        let expected = keys.iter().map(|key| s.store.get(*key).map(Vec::as_slice)).collect();
+        same("its values", &values, &expected)?;
+        same("its number of keys", &store.key_count, &s.store.len())?;
+        if !self.is_exact() || !self.truth.is_safe {
+            return Ok(());
+        }
+        same("lastApplied", &store.applied.0, &s.applied)?;
+        for (key, value) in keys.iter().zip(&store.values) {
+            value.map_or(Ok(()), |value| is_written_by_its_entry(key, value, s))?;
+            self.count("value", value.is_some());
+        }
+        let sessions = store.sessions.iter().map(|it| (it.client, (it.number, it.index.0)));
+        let expected: Vec<_> = s.done.clone().into_iter().take(self.scope.keys_max).collect();
+        self.count("session", !expected.is_empty());
+        same("its sessions", &sessions.collect(), &expected)
+    }
+
+    pub(super) fn keys(&mut self) -> Verdict {
+        let stores = &self.picture.stores;
+        demand!(stores.keys.len() <= self.scope.keys_max, "it has more keys than its scope");
+        self.count("keys out of scope", stores.has_more_keys);
+        self.count("stores that differ", stores.groups.len() > 1);
+        let grouped: Vec<_> = (0..)
+            .zip(&stores.groups)
+            .flat_map(|(group, servers)| servers.iter().map(move |id| (group, id)))
+            .map(|(group, id): (usize, _)| (group, self.server(id)))
+            .collect();
+        for (group, s) in &grouped {
+            demand!(s.up && self.sees(s.id), "the store of s{} is compared", s.id);
+            for (other_group, other) in &grouped {
+                let what = format!("the agreement of s{} and s{}", s.id, other.id);
+                same(&what, &(group == other_group), &(s.store == other.store))?;
+            }
+        }
+        if let Some(leader) = self.truth.leader().filter(|s| self.sees(s.id) && self.is_exact()) {
+            let is_grouped = grouped.iter().any(|(_, s)| s.id == leader.id);
+            let may_be_out = self.truth.removed.contains(&leader.id);
+            demand!(is_grouped || may_be_out, "the leader's store is not compared");
+        }
+        for key in &stores.keys {
+            let is_held = grouped.iter().any(|(_, s)| s.store.contains_key(*key));
+            demand!(is_held, "no store that may be seen has the key {key:?}");
+        }
+        Ok(())
+    }
+}
+
+fn is_written_by_its_entry(key: &[u8], value: Value<'_>, s: &Server) -> Verdict {
+    let entry = s.memory.entry(value.index.0).ok_or("no entry wrote a value")?;
+    let command = Command::Set { key, value: value.bytes };
+    same("the entry of a value", &Some(command), &decode_command(&entry.payload).ok())?;
+    let term = (value.index.0 >= s.memory.covered).then_some(entry.term);
+    same("the term of a value", &value.term.map(|term| term.0), &term)
+}
