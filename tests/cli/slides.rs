@@ -92,3 +92,12 @@ fn a_slide_fills_only_committed_commands() {
         assert_eq!(unfilled.count(), unfilled_count, "{svg}");
     }
 }
+
+#[test]
+fn two_entries_that_were_committed_at_one_index_are_both_called_committed() {
+    let statements = "cluster 3; break candidate-up-to-date; elect s1; settle; isolate s3; submit fee=paid; tick 5
+        crash s1; heal; elect s3; tick 5";
+    let text = slide_text(&["--do", statements]);
+    assert!(text.contains("fee=paid another #2 was committed too s2"), "{text}");
+    assert!(!text.contains("is not the committed entry"), "{text}");
+}

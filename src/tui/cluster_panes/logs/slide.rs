@@ -128,7 +128,13 @@ fn note(picture: &Picture<'_>, row: &Row<'_>, theme: &Theme) -> Option<String> {
     }
     // Without this note, the bracket below the logs would seem to mark a conflicting entry as committed.
     if let Some(index) = row.log.first_conflict {
-        return Some(format!("its #{index} is not the committed entry"));
+        // After a violation, two entries can be committed at one index.
+        let is_committed = |tile: &Tile<'_>| tile.index == index && tile.marks.is_committed;
+        return Some(if row.log.tiles.iter().any(is_committed) {
+            format!("another #{index} was committed too")
+        } else {
+            format!("its #{index} is not the committed entry")
+        });
     }
     let has_match_column = false;
     let verdicts = picture.comparison.as_ref()?.verdicts(theme, has_match_column);
