@@ -60,8 +60,8 @@ pub(crate) struct Disclosure {
     /// Entries that were deleted up to this event are not shown. In a practice problem, a deletion that sets up one question
     /// could be the answer to the next.
     pub(crate) deletions_after: EventId,
-    /// See [`Self::may_show_verdict`].
-    verdicts: bool,
+    /// The yes or no of a reply. See also [`Self::may_show_verdict`].
+    pub(super) verdicts: bool,
 }
 
 impl Disclosure {

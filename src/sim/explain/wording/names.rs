@@ -220,9 +220,9 @@ pub(crate) fn name_commands(
 
 /// The singular and the plural of what a server collects: votes or pre-votes.
 pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
-    if node.role() == Some(Role::PreCandidate) {
-        ("pre-vote", "pre-votes")
-    } else {
-        ("vote", "votes")
-    }
+    vote_nouns_in(node.role())
+}
+
+pub(crate) fn vote_nouns_in(role: Option<Role>) -> (&'static str, &'static str) {
+    if role == Some(Role::PreCandidate) { ("pre-vote", "pre-votes") } else { ("vote", "votes") }
 }

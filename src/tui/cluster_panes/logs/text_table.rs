@@ -25,16 +25,13 @@ pub(crate) fn rows(picture: &Picture<'_>, shortener: Shortener<'_>) -> Vec<[Vec<
 
 /// A sentence for each group of servers with equal stores, and for each fault of the network.
 pub(crate) fn facts(picture: &Picture<'_>, shortener: Shortener<'_>) -> Vec<String> {
-    let servers = picture.rows.iter().map(|row| row.server).collect();
-    [store_lines(picture, shortener), network_lines(&picture.network, servers)].concat()
+    [store_lines(picture, shortener), network_lines(&picture.network)].concat()
 }
 
-fn network_lines(network: &Network, servers: NodeSet) -> Vec<String> {
+fn network_lines(network: &Network) -> Vec<String> {
     let mut lines = Vec::new();
-    let mut sides = network.sides.as_slice();
-    if sides.is_empty() {
-        sides = std::slice::from_ref(&servers);
-    } else {
+    let sides = &network.sides;
+    if sides.len() > 1 {
         let names: Vec<_> = sides.iter().map(|side| joined(*side)).collect();
         lines.push(format!("The network is split: {}.", names.join("; ")));
     }

@@ -71,6 +71,8 @@ pub struct Deleted<'a> {
     pub tiles: Vec<Tile<'a>>,
     /// A fault took them. Otherwise, the server decided to delete them.
     pub is_loss: bool,
+    /// The term of the leader's entry at the first index, if that conflict caused the deletion.
+    pub replacing_term: Option<Term>,
     /// What sentences call them: `x=1 and y=2 (#2-3)`.
     pub name: String,
 }

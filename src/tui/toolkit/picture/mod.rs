@@ -43,7 +43,7 @@ pub struct Picture<'a> {
     pub deletion_news: Vec<String>,
     pub network: Network,
     pub stores: Stores<'a>,
-    /// The few that matter most, in that order.
+    /// Up to three requests, most important first.
     pub requests: Vec<ClientRequest<'a>>,
     /// How many further requests are waiting.
     pub unlisted_requests: usize,

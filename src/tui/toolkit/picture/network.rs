@@ -7,7 +7,8 @@ use crate::sim::cluster::event::MessageSummary;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Network {
-    /// The groups between which no message passes, in server order. Empty unless there are at least two.
+    /// The groups between which no message passes, in server order. With two or more, the network is split. Stopped servers
+    /// that are neither members nor linked to a running server are in no group.
     pub sides: Vec<NodeSet>,
     /// Those with a fault, a latency or a message, by sender and then by receiver.
     pub wires: Vec<Wire>,
@@ -33,7 +34,7 @@ pub struct Message {
     pub kind: MessageKind,
     /// The sender's term, and what it says. `None` if that is hidden or forgotten.
     pub contents: Option<(Term, MessageSummary)>,
-    /// A heartbeat or its acceptance, which is part of nothing notable.
+    /// A heartbeat or its acceptance, unless it belongs to a repair, a write or a read.
     pub is_routine: bool,
     pub transit: Transit,
 }

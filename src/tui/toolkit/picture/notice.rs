@@ -55,7 +55,7 @@ pub enum Notice {
     Pipelined,
     /// The servers do no more than Figure 2 says.
     Textbook,
-    /// The user plays this server, and has answered so many questions.
+    /// The server that the user plays, and the user's score.
     RolePlay {
         server: NodeId,
         right: usize,

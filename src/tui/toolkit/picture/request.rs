@@ -35,7 +35,7 @@ pub enum Wait {
     /// A read waits until the leader has committed an entry of its own term.
     FirstCommit,
     /// A read waits until a majority has confirmed the leader.
-    Confirmations(Count),
+    Confirmations { confirmations: Count, read_index: Index },
     /// A follower waits for this leader's read index.
     ReadIndex(NodeId),
     /// A follower has yet to apply its log up to this read index.

@@ -20,7 +20,7 @@ pub struct Row<'a> {
     pub term: Option<Term>,
     /// Figure 2's `votedFor`.
     pub voted_for: Option<NodeId>,
-    /// The same vote, while it is for another server and that election is open.
+    /// The same vote, while that election is open and the server neither campaigns nor leads.
     pub open_vote: Option<Vote>,
     /// The other server that it takes for the leader.
     pub follows: Option<NodeId>,
@@ -108,7 +108,7 @@ pub struct CutOff {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Vote {
     pub candidate: NodeId,
-    /// `None` if the candidate has given up.
+    /// `None` if it is hidden, or if the candidate neither campaigns nor leads in that term any more.
     pub fate: Option<VoteFate>,
 }
 

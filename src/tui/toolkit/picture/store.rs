@@ -4,9 +4,9 @@ use crate::raft::ids::{Index, NodeSet, Term};
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Stores<'a> {
-    /// Those that differ come first, and among equals the newest.
+    /// The keys that clients have written, newest first. Those that differ come before the others, unless there are hundreds.
     pub keys: Vec<&'a [u8]>,
-    /// Whether the bound has left out some keys.
+    /// Whether the scope has cut that list short.
     pub has_more_keys: bool,
     /// The members whose whole stores are equal, in server order. Servers that are down or no members are in no group.
     pub groups: Vec<NodeSet>,
@@ -21,7 +21,7 @@ pub struct Store<'a> {
     pub key_count: usize,
     /// One for each of [`Stores::keys`].
     pub values: Vec<Option<Value<'a>>>,
-    /// Those of the first clients, as many at most as there may be keys.
+    /// The sessions of the first clients. The scope limits them as it does the keys.
     pub sessions: Vec<Session>,
 }
 
@@ -30,7 +30,7 @@ pub struct Value<'a> {
     pub bytes: &'a [u8],
     /// The index of the entry that wrote it.
     pub index: Index,
-    /// That entry's term. `None` once a snapshot has replaced it.
+    /// That entry's term. `None` once the log no longer has it.
     pub term: Option<Term>,
 }
 

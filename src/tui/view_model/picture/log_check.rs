@@ -70,7 +70,7 @@ impl PrevEntry {
 }
 
 impl LogCheck {
-    /// The check as it may be shown: its result is no fact until the follower has made it.
+    /// Omits the result until the follower has made the check.
     fn shown(&self) -> Check {
         let Self { follower, prev, is_in_senders_log, match_index, next_index, .. } = *self;
         let result = self.is_done.then_some(self.prev_entry);

@@ -5,6 +5,7 @@ use crate::raft::ids::Index;
 use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload, RaftLog};
 use crate::sim::cluster::NodeView;
+use crate::sim::cluster::removals::RemovalCause;
 use crate::tui::toolkit::picture::{Content, Deleted, Log, Tile, TileMarks};
 use crate::tui::view_model::View;
 
@@ -17,7 +18,7 @@ impl<'a> View<'a> {
         let tiles: Vec<_> = entries_in_scope(log, log.first_index(), scope)
             .map(|entry| self.tile(entry, self.marks(node, entry, shows_conflicts)))
             .collect();
-        // The search assumes that logs match up to their first conflict, which a rule that is off can prevent.
+        // With a rule off, the binary search can miss a conflict, so the tiles are checked too.
         let searched = if shows_conflicts { self.facts.first_conflict(node) } else { None };
         let marked = tiles.iter().find(|tile| tile.marks.is_conflict).map(|tile| tile.index);
         Log {
@@ -51,11 +52,13 @@ impl<'a> View<'a> {
         let deletion = self.deletion(node)?;
         let entries = &deletion.removal.entries;
         let in_scope = entries_in_scope(entries, deletion.first.index, scope);
+        let is_conflict = deletion.removal.cause == RemovalCause::Conflict;
         Some(Deleted {
             first: deletion.first.position(),
             last: entries.last(),
             tiles: in_scope.map(|entry| self.tile(entry, TileMarks::default())).collect(),
             is_loss: deletion.is_loss(),
+            replacing_term: node.log().term_at(deletion.first.index).filter(|_| is_conflict),
             name: deletion.described(),
         })
     }

@@ -2,7 +2,7 @@
 //! `View::shows` says.
 //!
 //! The cost depends on the [`Scope`] and on the number of servers, never on the length of the logs or the size of the
-//! stores. A pane that needs only one fact asks for it with the method of `View` that the picture gets it from.
+//! stores. A pane that needs only one fact calls the builder's method for it.
 
 mod comparison;
 pub(crate) mod deletions;
@@ -31,8 +31,8 @@ pub struct Scope {
     pub through: Option<Index>,
     pub entries_max: u64,
     pub keys_max: usize,
-    /// Whether one bracket marks the committed indexes of all logs. It would be false of a conflicting entry, so such a
-    /// picture names conflicts even at a question.
+    /// Set for a drawing with one bracket below the committed indexes of all logs. Conflicts are then reported even at a
+    /// question, because the bracket would otherwise mark them as committed.
     pub brackets_committed: bool,
 }
 

@@ -42,9 +42,8 @@ impl<'a> View<'a> {
         for (from, to, ticks) in self.cluster.network().slow_links() {
             wires.between(from, to).latency = ticks;
         }
-        let sides = self.facts.reach.apart();
         Network {
-            sides: if sides.len() > 1 { sides } else { Vec::new() },
+            sides: self.facts.reach.apart(),
             wires: wires.0.into_values().collect(),
             unlisted_messages: self.cluster.flight_count() - flights.len(),
         }
@@ -69,14 +68,12 @@ impl<'a> View<'a> {
     fn message_in_flight(&self, flight: &InFlight) -> Message {
         let summary = MessageSummary::of(&flight.envelope);
         let moving = Transit::Moving { sent: flight.sent, due: flight.due };
+        let is_shown = self.shows_contents(summary);
         Message {
             number: flight.number,
             kind: summary.kind(),
-            contents: self
-                .shows()
-                .may_show_verdict_of(summary)
-                .then_some((flight.envelope.term, summary)),
-            is_routine: self.is_routine(flight),
+            contents: is_shown.then_some((flight.envelope.term, summary)),
+            is_routine: is_shown && self.is_routine(flight),
             transit: if self.is_held(flight) { Transit::Held } else { moving },
         }
     }
@@ -85,10 +82,15 @@ impl<'a> View<'a> {
         Message {
             number: lost.number,
             kind: lost.kind,
-            contents: lost.said.filter(|(_, summary)| self.shows().may_show_verdict_of(*summary)),
+            contents: lost.said.filter(|(_, summary)| self.shows_contents(*summary)),
             is_routine: lost.kind == MessageKind::Heartbeat,
             transit: Transit::Lost,
         }
+    }
+
+    /// A yes is hidden whenever a no is, or every hidden reply would be known to be a no.
+    fn shows_contents(&self, summary: MessageSummary) -> bool {
+        self.shows().verdicts || summary.is_yes().is_none()
     }
 
     /// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log

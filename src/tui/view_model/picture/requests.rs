@@ -168,8 +168,10 @@ impl<'a> View<'a> {
         match hold {
             ReadHold::Index { leader } => Wait::ReadIndex(leader),
             ReadHold::Apply { index, .. } => Wait::AppliedUpTo(index),
-            ReadHold::Round { round, .. } => match self.facts.replies(node, round) {
-                Some(replies) => Wait::Confirmations(self.count(replies)),
+            ReadHold::Round { round, commit } => match self.facts.replies(node, round) {
+                Some(replies) => {
+                    Wait::Confirmations { confirmations: self.count(replies), read_index: commit }
+                }
                 None => Wait::FirstCommit,
             },
             ReadHold::OwnTerm { .. } => Wait::FirstCommit,

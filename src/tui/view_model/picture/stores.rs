@@ -1,6 +1,9 @@
 //! Builds the stores of a picture: the keys within the scope, and each server's values for them.
 
 use super::Scope;
+use crate::raft::command::Command;
+use crate::raft::log::Entry;
+use crate::raft::log::wire::decode_command;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::picture::{Session, Store, Stores, Value};
 use crate::tui::view_model::store_keys::{Keys, compared_servers, keys_by_importance};
@@ -25,7 +28,10 @@ pub(super) fn store<'a>(
     let store = node.is_up().then(|| node.store())?;
     let value = |key: &&[u8]| {
         let entry = store.get(key)?;
-        let term = node.log().term_at(entry.set_by);
+        // With a rule off, even an applied entry can be overwritten.
+        let write = Command::Set { key, value: &entry.value };
+        let is_writer = |it: &Entry<'_>| decode_command(it.payload.as_bytes()).ok() == Some(write);
+        let term = node.log().entry(entry.set_by).filter(is_writer).map(|writer| writer.term);
         Some(Value { bytes: &entry.value, index: entry.set_by, term })
     };
     let sessions = store.sessions().take(scope.keys_max);

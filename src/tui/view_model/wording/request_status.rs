@@ -145,8 +145,8 @@ fn wait_text(view: &View<'_>, record: &RequestRecord, wait: Wait) -> String {
         Wait::Replies => "waits for replies".to_owned(),
         Wait::Application => "committed, not applied yet".to_owned(),
         Wait::FirstCommit => "waits for a commit".to_owned(),
-        Wait::Confirmations(replies) => {
-            format!("waits: confirmed by {replies}{}", needs_text(replies))
+        Wait::Confirmations { confirmations, .. } => {
+            format!("waits: confirmed by {confirmations}{}", needs_text(confirmations))
         }
         Wait::ReadIndex(leader) => format!("waits for {leader}'s read index"),
         Wait::AppliedUpTo(index) => format!("waits to apply #{index}"),

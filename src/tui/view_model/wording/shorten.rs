@@ -43,7 +43,7 @@ pub(crate) struct Shortened {
 
 type Arguments = (u16, Keep, Vec<u8>);
 
-/// Shortens the texts of a picture. It gives no access to the view, so its user can show only what the picture has.
+/// Shortens a picture's texts so that they differ from the others in the frame. It gives its caller no access to the view.
 #[derive(Clone, Copy)]
 pub(crate) struct Shortener<'a>(&'a View<'a>);
 

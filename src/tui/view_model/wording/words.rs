@@ -181,15 +181,13 @@ pub(crate) fn entry_sentence(view: &View<'_>, entry: Entry<'_>, fate: &str) -> S
 
 /// `2 of 5 votes`, or just `2 votes` if the total is hidden. `role` is that of the server that collects them.
 pub(crate) fn votes(votes: Count, role: Option<Role>) -> String {
-    let is_pre_vote = role == Some(Role::PreCandidate);
-    let (singular, plural) =
-        if is_pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
+    let (singular, plural) = names::vote_nouns_in(role);
     let number = count(votes.counted.len() as u64, singular, plural);
     if votes.voters.is_none() {
         number
     } else if votes.is_joint() {
         format!("{number} ({votes})")
-    } else if is_pre_vote {
+    } else if role == Some(Role::PreCandidate) {
         // `2/5 pre-votes`: a server's row has no room for more.
         format!("{votes:#} {plural}")
     } else {

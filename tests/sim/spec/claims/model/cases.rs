@@ -2,8 +2,10 @@
 
 use super::{assert_judged, judge_play};
 use crate::support::window::TestWindow;
-use granary::ids::{Index, NodeId};
-use granary::tui::toolkit::picture::{Notice, Picture, Selection, Transit};
+use granary::ids::{Index, NodeId, Term};
+use granary::tui::toolkit::picture::{
+    Compared, NextIndexMove, Notice, Picture, RequestState, Selection, Transit,
+};
 use granary::tui::view_model::picture::Scope;
 
 const SCOPE: Scope = Scope::newest(20, 8);
@@ -15,6 +17,12 @@ const CONFLICT: &str = "cluster 4; elect s4; settle; isolate s4; submit s4 Town=
 fn with_picture<T>(window: &mut TestWindow, scope: Scope, read: impl Fn(Picture<'_>) -> T) -> T {
     window.layout();
     read(window.app.view().picture(scope))
+}
+
+fn after(play: &str) -> TestWindow {
+    let mut window = TestWindow::playing(play);
+    window.press_until(".", |window| window.is_at_end_of_play());
+    window
 }
 
 #[test]
@@ -29,10 +37,9 @@ fn a_stale_answer_is_marked_only_for_an_observer() {
     let play = "cluster 3; elect s1; settle; submit s1 tide=low; settle; isolate s1
         elect s2; settle; submit s2 tide=high; settle; peek s1 tide";
     judge_play(play);
-    let mut window = TestWindow::playing(play);
-    window.press_until(".", |window| window.is_at_end_of_play());
-    let text = with_picture(&mut window, SCOPE, |picture| format!("{:?}", picture.requests));
-    assert!(text.contains("is_stale: true"), "{text}");
+    with_picture(&mut after(play), SCOPE, |picture| {
+        assert!(matches!(picture.requests[0].state, RequestState::Answered(it) if it.is_stale));
+    });
 }
 
 #[test]
@@ -92,7 +99,7 @@ fn a_picture_has_the_selection_and_what_a_text_points_at() {
         let servers: Vec<_> = picture.rows.iter().map(|row| row.is_pointed_at).collect();
         assert_eq!(servers, [true, false, false, false]);
         let entries = picture.rows[3].log.tiles.iter().map(|tile| tile.marks.is_pointed_at);
-        assert_eq!(Vec::from_iter(entries), [false, true, true]);
+        assert_eq!(entries.collect::<Vec<_>>(), [false, true, true]);
     });
 }
 
@@ -106,7 +113,7 @@ fn a_picture_of_long_logs_has_only_its_scope_and_still_names_an_early_conflict()
         with_picture(&mut window, scope, |picture| {
             for (row, end) in picture.rows.iter().zip(ends) {
                 let indexes: Vec<_> = row.log.tiles.iter().map(|tile| tile.index.0).collect();
-                assert_eq!(indexes, Vec::from_iter(end - 19..=end));
+                assert_eq!(indexes, (end - 19..=end).collect::<Vec<_>>());
             }
             assert_eq!(picture.rows[2].log.first_conflict, Some(Index(6)));
         });
@@ -125,4 +132,68 @@ fn a_crowd_of_messages_is_counted_and_the_selected_one_is_listed() {
         let selected = listed.iter().find(|message| Some(message.number) == selected);
         assert_eq!(selected.map(|message| message.transit), Some(Transit::Held));
     });
+}
+
+#[test]
+fn the_note_before_a_question_counts_votes_without_their_majority() {
+    let mut window = TestWindow::playing(
+        "cluster 5; elect s2; note \"Look.\"; step; note \"Think.\"\nask \"How many?\" | *\"3\" | \"5\"\nanswer \"3.\"",
+    );
+    let needed = |picture: Picture<'_>| picture.rows[1].votes.expect("it campaigns").voters?.needed;
+    let shown = [(); 4].map(|()| with_picture(window.keys("PgDn"), SCOPE, needed));
+    assert_eq!(shown, [Some(3), None, None, Some(3)]);
+}
+
+#[test]
+fn a_deletion_has_its_entries_its_cause_and_its_sentence() {
+    with_picture(
+        &mut after(&format!("{CONFLICT}; heal; heartbeat s2; settle")),
+        SCOPE,
+        |picture| {
+            let deleted = picture.rows[3].log.deleted.as_ref().expect("s4 has deleted entries");
+            let tiles: Vec<_> =
+                deleted.tiles.iter().map(|tile| (tile.index.0, tile.term.0)).collect();
+            assert_eq!((tiles, deleted.replacing_term), (vec![(2, 1), (3, 1)], Some(Term(2))));
+            assert_eq!(picture.deletion_news[0], "s4 deleted Town=Ulm and Town=Graz (#2-3).");
+        },
+    );
+}
+
+#[test]
+fn a_wiped_server_has_lost_its_snapshot() {
+    let play = "cluster 3; elect s1; settle; submit s1 a=1 b=2; settle; snapshot s1; wipe s1";
+    with_picture(&mut after(play), SCOPE, |picture| {
+        let lost: Vec<_> = picture.rows.iter().map(|row| row.log.lost_snapshot).collect();
+        assert_eq!(lost, [Some(Index(3)), None, None]);
+    });
+}
+
+#[test]
+fn only_an_observer_knows_that_a_server_has_missed_its_removal() {
+    let mut window = after("cluster 4; elect s1; settle; isolate s3; remove s3; settle");
+    let unaware = |picture: Picture<'_>| -> Vec<_> {
+        picture.rows.iter().filter(|row| row.is_out_unawares).map(|row| row.server).collect()
+    };
+    assert_eq!(with_picture(&mut window, SCOPE, unaware), [NodeId(3)]);
+    assert_eq!(with_picture(window.line("be s3"), SCOPE, unaware), []);
+}
+
+#[test]
+fn each_append_of_a_repair_has_the_move_of_next_index_that_led_to_it() {
+    let mut window = after(
+        "cluster 2; set pipeline off; set backtrack one; preset s1 log=[1 3 3]; preset s2 log=[1 2 2]; elect s1",
+    );
+    let mut moves = Vec::new();
+    for _ in 0..10 {
+        moves.extend(with_picture(window.keys("e"), SCOPE, |picture| {
+            let Compared::Append { next_index_move, .. } = picture.comparison?.compared else {
+                return None;
+            };
+            next_index_move
+        }));
+    }
+    moves.dedup();
+    let expected =
+        [4, 3].map(|from| NextIndexMove { from: Some(Index(from)), to: Index(from - 1) });
+    assert_eq!(moves, expected);
 }

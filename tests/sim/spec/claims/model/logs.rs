@@ -7,6 +7,7 @@ use granary::command::Command;
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::log::wire::{decode_command, members_of, serial_of};
+use granary::node::ChangeKind;
 use granary::tui::toolkit::picture::{Check, Compared, Content, Deleted, Log, PrevEntry, Tile};
 use std::collections::BTreeMap;
 
@@ -82,7 +83,15 @@ impl Judge<'_> {
                 command == Some(Command::Set { key: key.as_bytes(), value: value.as_bytes() })
             }
             Content::Noop => command.is_none() && members.is_none(),
-            Content::Change(_) => members.is_some_and(|members| members.joint.is_none()),
+            Content::Change(change) => members.is_some_and(|members| {
+                let place = [members.voters, members.learners].map(|it| it.contains(change.node));
+                place
+                    == match change.what {
+                        ChangeKind::Add | ChangeKind::Promote => [true, false],
+                        ChangeKind::Learner => [false, true],
+                        _ => [false, false],
+                    }
+            }),
             Content::Joint(_) | Content::Members => members.is_some(),
             Content::Text(_) | Content::Unreadable => false,
         };
@@ -130,6 +139,9 @@ impl Judge<'_> {
                 // A crash can take an entry in the step that appended it.
                 demand!(had_it || deleted.is_loss, "it never had #{index} from term {term}");
             }
+            if let Some(term) = deleted.replacing_term {
+                same("the replacing term", &Some(term.0), &image(s).term_at(first.index.0))?;
+            }
             self.coverage.judged("deletion");
         }
         Ok(())
@@ -165,6 +177,9 @@ impl Judge<'_> {
     fn check(&mut self, check: &Check) -> Verdict {
         let follower = image(self.server(check.follower));
         let LogPosition { index, term } = check.prev;
+        let marks = self.picture.comparison.iter().flat_map(|comparison| &comparison.marks);
+        let own_marks: Vec<_> = marks.filter(|(id, _)| *id == check.follower).collect();
+        same("the mark of the check", &own_marks, &vec![&(check.follower, index)])?;
         let Some(result) = check.result else {
             demand!(self.is_observer(), "a coming check is given away");
             self.coverage.judged("pending check");

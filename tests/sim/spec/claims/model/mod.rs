@@ -1,8 +1,8 @@
 //! Truth and secrecy of [`Picture`], checked against the specification in random runs with every feature.
 //!
-//! At each moment, three pictures are judged: an observer's, one at a question, and one in a role play. Each fact must be
-//! present and true if its [`Viewer`] may see it, and absent otherwise. `GRANARY_CLAIMS=0..1000 cargo test claims::model`
-//! runs more seeds.
+//! At each moment, three pictures are judged: an observer's, one at a question, and one in a role play. A fact must be true
+//! if its [`Viewer`] may see it, and absent otherwise. [`cases`] says when deletions and comparisons must be present.
+//! `GRANARY_CLAIMS=0..1000 cargo test claims::model` runs more seeds.
 
 mod cases;
 mod logs;
@@ -57,15 +57,22 @@ struct Past {
     actions: Vec<Action>,
     /// The server, index and term of each entry that a log has held.
     entries: BTreeSet<(u64, u64, u64)>,
-    /// By request.
-    answers: BTreeMap<u64, Outcome>,
+    /// The tick of each request.
+    asked: BTreeMap<u64, u64>,
+    /// The outcome of each request, and the ticks that it took.
+    answers: BTreeMap<u64, (Outcome, u64)>,
 }
 
 impl Past {
     fn observe(&mut self, events: &[ClusterEvent], truth: &Truth) {
         for event in events {
-            if let Fact::Answered { request, outcome } = &event.fact {
-                self.answers.insert(request.0, outcome.clone());
+            match &event.fact {
+                Fact::Asked { request, .. } => _ = self.asked.insert(request.0, event.tick.0),
+                Fact::Answered { request, outcome } => {
+                    let ticks = event.tick.0 - self.asked[&request.0];
+                    self.answers.insert(request.0, (outcome.clone(), ticks));
+                }
+                _ => {}
             }
         }
         for s in truth.spec.servers.values() {
@@ -261,7 +268,7 @@ fn at_question_after(setup: &Setup, actions: &[Action]) -> TestWindow {
     TestWindow::at(simulation)
 }
 
-/// Judges a run for each seed, and returns what was judged unless the runs are too few to have every kind of fact.
+/// Judges a run for each seed. Returns the coverage, or `None` if too few seeds ran to have every kind of fact.
 fn judge_runs(name: &str, run_of: impl Fn(u64) -> (Setup, Vec<Action>)) -> Option<Coverage> {
     let seeds = seeds_or(short_or_long(0..4, SEEDS));
     let mut coverage = Coverage::default();

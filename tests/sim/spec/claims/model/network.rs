@@ -69,7 +69,7 @@ impl Judge<'_> {
             }
         }
         self.count("partition", expected.len() > 1);
-        same("the sides", &sides, &if expected.len() > 1 { expected } else { Vec::new() })
+        same("the sides", &sides, &expected)
     }
 
     fn message(&mut self, wire: &Wire, message: &Message) -> Verdict {
@@ -77,26 +77,29 @@ impl Judge<'_> {
         same("being lost", &(message.transit == Transit::Lost), &packet.is_none())?;
         self.count("lost message", packet.is_none());
         if let Some((_, summary)) = message.contents.filter(|_| !self.is_observer()) {
-            let is_vote =
-                matches!(message.kind, MessageKind::VoteReply | MessageKind::PreVoteReply);
-            demand!(!is_vote && summary.is_yes() != Some(false), "its verdict is given away");
+            demand!(summary.is_yes().is_none(), "its verdict is given away");
         }
         let Some(packet) = packet else { return Ok(()) };
         same("its wire", &(wire.from.0, wire.to.0), &(packet.from, packet.to))?;
         let is_held = message.transit == Transit::Held;
         demand!(is_held || !self.server(wire.to).paused, "it moves to a paused server");
         self.count("held message", is_held);
+        let flight = self.run.view().message_in_flight(message.number).ok_or("it has arrived")?;
+        let moving = Transit::Moving { sent: flight.sent, due: flight.due };
+        demand!(is_held || message.transit == moving, "it is not {:?}", message.transit);
 
         let (kind, verdict) = kind_and_verdict(&packet.body);
         same("its kind", &message.kind, &kind)?;
-        let is_vote = matches!(packet.body, Body::Vote { .. } | Body::WouldVote { .. });
-        let is_secret = !self.is_observer() && (is_vote || verdict == Some(false));
+        let is_secret = !self.is_observer() && verdict.is_some();
         self.count(if is_secret { "hidden verdict" } else { "verdict" }, verdict.is_some());
         let shown = message.contents.map(|(term, summary)| (term.0, summary.is_yes()));
         same("its term and verdict", &shown, &(!is_secret).then_some((packet.term, verdict)))?;
         let may_be_routine = kind == MessageKind::Heartbeat
             || matches!(packet.body, Body::Ack { prev_index, match_index } if prev_index == match_index);
-        demand!(may_be_routine || !message.is_routine, "it is not routine");
+        demand!(
+            (may_be_routine && !is_secret) || !message.is_routine,
+            "it is not routine, or that is a secret"
+        );
         let stands_out = kind == MessageKind::Heartbeat && !message.is_routine;
         demand!(self.is_observer() || !stands_out, "it gives its coming rejection away");
         Ok(())

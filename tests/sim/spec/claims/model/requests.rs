@@ -49,7 +49,11 @@ impl Judge<'_> {
     }
 
     fn answer(&mut self, id: u64, answer: Answer<'_>) -> Verdict {
-        same("its outcome", &Some(answer.outcome), &self.past.answers.get(&id))?;
+        same(
+            "its outcome",
+            &Some(&(answer.outcome.clone(), answer.ticks)),
+            &self.past.answers.get(&id),
+        )?;
         let is_unknown = matches!(answer.outcome, Outcome::Unknown(_));
         demand!(
             self.viewer != Viewer::Student || is_unknown,
@@ -82,9 +86,13 @@ impl Judge<'_> {
             Wait::Replies => s.waiting.contains_key(&id) && !self.is_entry_committed(id, s),
             Wait::Application => self.is_entry_committed(id, s),
             Wait::FirstCommit => s.memory.term_at(s.commit) != Some(s.term()),
-            Wait::Confirmations(count) => {
+            Wait::Confirmations { confirmations, read_index } => {
+                let read =
+                    s.reads.waiting.iter().find(|read| read.request == id && read.asker.is_none());
+                let start = read.and_then(|read| read.start);
+                same("its read index", &Some(read_index.0), &start.map(|(_, index)| index))?;
                 self.coverage.judged("waiting read");
-                return self.confirmations(count, s);
+                return self.confirmations(confirmations, s);
             }
             Wait::ReadIndex(leader) => follower_read.is_some_and(|read| read.leader == leader.0),
             Wait::AppliedUpTo(shown) => follower_read.is_some_and(|read| {

@@ -5,6 +5,7 @@ use super::{Judge, same};
 use granary::command::Command;
 use granary::log::wire::decode_command;
 use granary::tui::toolkit::picture::{Row, Value};
+use std::collections::BTreeSet;
 
 pub const KINDS: &[&str] = &["value", "session", "stores that differ", "keys out of scope"];
 
@@ -17,14 +18,17 @@ impl Judge<'_> {
         let expected = keys.iter().map(|key| s.store.get(*key).map(Vec::as_slice)).collect();
         same("its values", &values, &expected)?;
         same("its number of keys", &store.key_count, &s.store.len())?;
-        if !self.is_exact() || !self.truth.is_safe {
+        let is_safe = self.is_exact() && self.truth.is_safe;
+        for (key, value) in keys.iter().zip(&store.values) {
+            if let Some(value) = value.filter(|value| is_safe || value.term.is_some()) {
+                is_written_by_its_entry(key, value, s)?;
+                self.coverage.judged("value");
+            }
+        }
+        if !is_safe {
             return Ok(());
         }
         same("lastApplied", &store.applied.0, &s.applied)?;
-        for (key, value) in keys.iter().zip(&store.values) {
-            value.map_or(Ok(()), |value| is_written_by_its_entry(key, value, s))?;
-            self.count("value", value.is_some());
-        }
         let sessions = store.sessions.iter().map(|it| (it.client, (it.number, it.index.0)));
         let expected: Vec<_> = s.done.clone().into_iter().take(self.scope.keys_max).collect();
         self.count("session", !expected.is_empty());
@@ -53,9 +57,14 @@ impl Judge<'_> {
             let may_be_out = self.truth.removed.contains(&leader.id);
             demand!(is_grouped || may_be_out, "the leader's store is not compared");
         }
+        let held: BTreeSet<_> = grouped.iter().flat_map(|(_, s)| s.store.keys()).collect();
         for key in &stores.keys {
-            let is_held = grouped.iter().any(|(_, s)| s.store.contains_key(*key));
-            demand!(is_held, "no store that may be seen has the key {key:?}");
+            demand!(held.contains(&key.to_vec()), "no store that may be seen has the key {key:?}");
+        }
+        // The placeholders of preset entries are not listed.
+        if self.run.view().setup().presets.is_empty() {
+            let expected = (held.len().min(self.scope.keys_max), held.len() > self.scope.keys_max);
+            same("the number of keys", &(stores.keys.len(), stores.has_more_keys), &expected)?;
         }
         Ok(())
     }
@@ -65,6 +74,6 @@ fn is_written_by_its_entry(key: &[u8], value: Value<'_>, s: &Server) -> Verdict 
     let entry = s.memory.entry(value.index.0).ok_or("no entry wrote a value")?;
     let command = Command::Set { key, value: value.bytes };
     same("the entry of a value", &Some(command), &decode_command(&entry.payload).ok())?;
-    let term = (value.index.0 >= s.memory.covered).then_some(entry.term);
+    let term = (value.index.0 > s.memory.covered).then_some(entry.term);
     same("the term of a value", &value.term.map(|term| term.0), &term)
 }
