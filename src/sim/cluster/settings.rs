@@ -7,7 +7,7 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
 use crate::raft::log::wire::decode_command;
-use crate::raft::log::{Entry, HardState, RaftLog};
+use crate::raft::log::{Entry, HardState, LogPosition, RaftLog};
 use crate::raft::node::settings::{Backtrack, NodeSettings};
 use crate::raft::node::{Role, Rules};
 use crate::raft::storage::DiskFlaw;
@@ -74,14 +74,9 @@ impl Setup {
     /// generated.
     #[doc(hidden)]
     pub fn has_placeholder_command(&self, entry: Entry<'_>) -> bool {
-        if self.presets.is_empty() {
-            return false;
-        }
-        let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
-            return false;
-        };
-        key == format!("k{}", entry.index).as_bytes()
-            && value == format!("t{}", entry.term).as_bytes()
+        !self.presets.is_empty()
+            && decode_command(entry.payload.as_bytes())
+                .is_ok_and(|command| is_placeholder(command, entry.position()))
     }
 
     /// The servers that lead from the start, without those to which the presets do not give the votes of a majority.
@@ -254,4 +249,19 @@ impl Preset {
     pub fn hard_state(&self) -> HardState {
         HardState { term: self.term, vote: self.vote }
     }
+}
+
+/// Whether a command is the one that a preset gives to the entry at this position: `k7=t3` for #7 from term 3. It builds no
+/// text, because a preset can have a million entries.
+pub(crate) fn is_placeholder(command: Command<'_>, position: LogPosition) -> bool {
+    let Command::Set { key: [b'k', index @ ..], value: [b't', term @ ..] } = command else {
+        return false;
+    };
+    spells(index, position.index.0) && spells(term, position.term.0)
+}
+
+/// Whether these bytes are a positive number's usual digits.
+fn spells(digits: &[u8], number: u64) -> bool {
+    matches!(digits, [b'1'..=b'9', ..])
+        && str::from_utf8(digits).is_ok_and(|text| text.parse() == Ok(number))
 }

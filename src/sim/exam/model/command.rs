@@ -5,6 +5,7 @@ use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::{decode_command, put_command, put_serial, serial_of};
 use crate::raft::log::{Entry, LogPosition};
 use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, string_literal, visible_bytes};
+use crate::sim::cluster::settings::is_placeholder;
 use std::fmt;
 use std::sync::Arc;
 
@@ -35,13 +36,9 @@ impl GivenCommand {
     pub(crate) fn of(entry: Entry<'_>) -> Option<Self> {
         let payload = entry.payload.as_bytes();
         let is_given = match decode_command(payload) {
-            // This avoids building the default command, because a preset can have a million of them.
-            Ok(Command::Set { key: [b'k', index @ ..], value: [b't', term @ ..] }) => {
-                serial_of(payload).is_some()
-                    || !spells(index, entry.index.0)
-                    || !spells(term, entry.term.0)
+            Ok(command) => {
+                serial_of(payload).is_some() || !is_placeholder(command, entry.position())
             }
-            Ok(_) => true,
             Err(_) => payload == [NOOP],
         };
         is_given.then(|| Self(payload.into()))
@@ -81,12 +78,6 @@ impl GivenCommand {
         text.extend(serial_of(&self.0).map(|it| format!(" from c{} {}", it.client, it.number)));
         Some(text)
     }
-}
-
-/// Whether these bytes are a positive number's usual digits.
-fn spells(digits: &[u8], number: u64) -> bool {
-    matches!(digits, [b'1'..=b'9', ..])
-        && str::from_utf8(digits).is_ok_and(|text| text.parse() == Ok(number))
 }
 
 /// Whether a key or a value needs no quotes anywhere.

@@ -1,8 +1,8 @@
 //! Builds the [`Picture`] of a view. This is where a question or a role play takes facts out of the picture, as
 //! `View::shows` says.
 //!
-//! The cost depends on the [`Scope`] and on the number of servers, never on the length of the logs or the size of the
-//! stores. A pane that needs only one fact calls the builder's method for it.
+//! The cost depends on the [`Scope`] and on the number of servers. Logs and stores are searched by bisection, never read
+//! whole. A pane that needs only one fact calls the builder's method for it.
 
 mod comparison;
 pub(crate) mod deletions;
