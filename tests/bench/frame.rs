@@ -1,4 +1,4 @@
-//! Frame benchmark: building the picture, composing a frame, writing it, and the first frame. Prints one metric per line:
+//! Frame benchmark: building the picture, drawing its rows, composing a frame, writing it, and the first frame. Prints one metric per line:
 //! `name value unit  min= max= n=`.
 //!
 //! A frame's cost must not depend on the log's length, so each is measured with a thousand and a million entries. `cargo
@@ -17,6 +17,7 @@ use granary::tui::features::saving::ExportError;
 use granary::tui::frontends::window::{Device, Window};
 use granary::tui::state::App;
 use granary::tui::toolkit::input::{Input, Key};
+use granary::tui::toolkit::picture::paint;
 use granary::tui::toolkit::print::write_changes;
 use granary::tui::view_model::picture::Scope;
 use ratatui::buffer::Buffer;
@@ -62,6 +63,14 @@ fn main() {
                 let mut build = || _ = black_box(app.view().picture(SCOPE));
                 report(&name, "us", 1, &measured(FRAMES, &mut build));
             }
+        }
+    }
+    for (size, entries) in SIZES.into_iter().flat_map(|size| [(size, 1_000), (size, 1_000_000)]) {
+        let name = format!("rows/granary/{}x{}/e{entries}", size.0, size.1);
+        if is_wanted(&name) {
+            let (app, mut buffer) =
+                (app(entries), Buffer::empty(Rect::new(0, 0, size.0, size.1 / 2)));
+            report(&name, "us", 1, &measured(FRAMES, &mut || draw_rows(&app, &mut buffer)));
         }
     }
     let name = format!("first-frame/granary/{}x{}", SIZE.0, SIZE.1);
@@ -118,6 +127,14 @@ fn redraw(window: &mut Window<Screen>) {
     window.turn(&[Input::Resize]);
     window.draw_if_due().expect("this screen never ends");
     assert_eq!(window.device.frames, frames + 1, "no frame was drawn");
+}
+
+/// Builds a picture, and places and paints its rows.
+fn draw_rows(app: &App, buffer: &mut Buffer) {
+    let view = app.view();
+    let rows = view.place_rows(&view.picture(Scope::for_rows(0)), buffer.area);
+    buffer.reset();
+    paint(&rows, &app.preferences.theme, buffer);
 }
 
 /// Creates a cluster and draws its first frame.

@@ -2,8 +2,9 @@
 
 use crate::support::play_files::{files_below, relative_path};
 
-/// These may name every sign: the helpers, the tests of the look, this check, and the second Raft, which reads cells.
-const READERS: [&str; 5] = [
+/// These may name every sign: the helpers, the tests of the look and of the picture, this check, and the second Raft, which reads cells.
+const READERS: [&str; 6] = [
+    "tests/tui/picture/reader.rs",
     "tests/support/look.rs",
     "tests/browser/look.js",
     "tests/tui/layout/look.rs",

@@ -4,6 +4,7 @@ use crate::support::colors::{TERMINALS, Terminal, XTERM, rgb};
 use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{CONFLICT, SAME_MOMENT, VIEWS, after};
+use crate::tui::picture::sketch::Sketch;
 use granary::ids::Term;
 use granary::session::LESSONS;
 use granary::tui::state::LoopRequest;
@@ -145,6 +146,39 @@ fn all_text_of_every_view_is_readable_in_every_term() {
         assert!(!app.ui.prompt.is_open(), "{run} was refused");
         for keys in VIEWS.iter().chain(&overlays) {
             survey.add_window(TestWindow { app: app.clone(), size }.keys(keys));
+        }
+    }
+    survey.assert_readable();
+}
+
+#[test]
+fn all_text_of_the_picture_is_readable_in_every_term() {
+    let mut survey = Survey::default();
+    for term in 1..=9 {
+        let elected = "crash s1; restart s1; elect s1; settle; ".repeat(term);
+        let split = format!(
+            "{elected} submit city=Paris; settle; partition s1 s2 | s3 s4 s5; submit name=Ada; tick 2; elect s3"
+        );
+        for rest in [
+            "",
+            "tick; crash s2; cut s4 s5",
+            "tick 5",
+            "tick 5; heal; tick 2",
+            "tick 5; heal; tick 6",
+        ] {
+            let mut window = after(5, &format!("{split}; {rest}"));
+            assert!(!window.app.ui.prompt.is_open(), "{rest} was refused");
+            for keys in ["", "Tab", "Tab", "b"] {
+                window.keys(keys).layout();
+                survey.add(|palette, terminal| {
+                    set_up(&mut window.app.preferences, palette, terminal);
+                    let preferences = &window.app.preferences;
+                    let sketch = Sketch::of(&window.app.view(), (120, 30), &preferences.theme);
+                    let mut frame = sketch.painted(&preferences.theme);
+                    preferences.adapt_colors(frame.area, &mut frame);
+                    frame
+                });
+            }
         }
     }
     survey.assert_readable();

@@ -25,6 +25,7 @@ mod network;
 mod notices;
 mod now;
 mod pane_table;
+pub mod picture;
 mod pipelining;
 mod plays;
 mod presenter;

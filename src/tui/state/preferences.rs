@@ -143,7 +143,7 @@ impl Preferences {
     }
 
     /// Adapts the cells of `area`, which must have just been drawn, to the terminal.
-    pub(crate) fn adapt_colors(&self, area: Rect, buffer: &mut Buffer) {
+    pub fn adapt_colors(&self, area: Rect, buffer: &mut Buffer) {
         colors::adapt(&self.theme, self.background_color, area, buffer);
     }
 

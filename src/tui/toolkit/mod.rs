@@ -2,7 +2,7 @@
 //!
 //! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`], [`ring`],
 //! [`walls`], [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
-//! output. A [`picture`] says what there is to see of a cluster.
+//! output. A [`picture`] says what there is to see of a cluster, and how that is placed and painted.
 
 pub(crate) mod colors;
 pub(crate) mod deck;

@@ -173,3 +173,12 @@ pub(crate) const SEEN_MIN: u64 = 700_000;
 
 /// The same key within this many microseconds counts as held down.
 pub(crate) const HELD_MAX: u64 = 200_000;
+
+/// Formats seconds in the largest unit of which there are at least two: `3 s`, `5 min`, `9 h`.
+pub(crate) fn duration_text(seconds: u64) -> String {
+    match seconds {
+        0..120 => format!("{seconds} s"),
+        120..7200 => format!("{} min", seconds / 60),
+        _ => format!("{} h", seconds / 3600),
+    }
+}

@@ -87,6 +87,15 @@ signs! {
     split: char = '│', '|';     // between groups that do not reach each other
     half: char = '▀', ' ';      // the upper half of a cell
     beyond: [char; 2] = ['▴', '▾'], ['^', 'v']; // more lines above, and below
+    trunk: [char; 3] = ['┌', '├', '└'], ['+'; 3]; // where the first, a further and the last branch begin
+    dashed: char = '╌', '.';    // a branch that leads to no leader; a split
+    arrowheads: [char; 2] = ['◄', '►'], ['<', '>']; // a message that leaves a row, or goes to it
+    lost: char = '×', 'x';      // a lost message, a cut link
+    hooks: [char; 2] = ['╰', '╯'], ['\\', '/']; // before a remark, and after one
+    timer: [char; 3] = ['━', '╸', '─'], ['=', '=', '-']; // a full cell of a timer, half of one, an empty one
+    majority: char = '┆', ':';  // in a meter, after the slots that are needed
+    bar_end: char = '✓', ']';   // the last entry that a server knows to be committed
+    edge: Option<char> = Some('▌'), None; // half a cell of a fill
 }
 
 impl Signs {
@@ -151,6 +160,9 @@ const SOLID_LIGHT: [u8; 9] = [245, 74, 215, 141, 151, 169, 185, 65, 218];
 const LINE_LIGHT: [u8; 9] = [240, 25, 94, 55, 22, 90, 58, 23, 89];
 /// Line colours that are visible on any background.
 const LINE_ANY: [u8; 9] = [244, 32, 166, 99, 65, 168, 100, 66, 133];
+/// Fainter line colours for wires, on a dark and on a light background.
+const WIRE_DARK: [u8; 9] = [243, 67, 137, 97, 65, 132, 101, 65, 138];
+const WIRE_LIGHT: [u8; 9] = [245, 74, 179, 140, 71, 175, 143, 73, 175];
 /// Sixteen colours are enough for only seven terms. Red is reserved, and blue varies too much between terminals.
 const SOLID_SIXTEEN: [Color; 8] = [Gray, Cyan, Yellow, Magenta, Green, Gray, LightYellow, DarkGray];
 
@@ -347,6 +359,17 @@ impl Theme {
         }
     }
 
+    /// For what only an observer knows about a server, and for anything unusual about the run.
+    pub(crate) fn warning(&self) -> Style {
+        match self.palette {
+            // No ANSI yellow can be read on a light background.
+            Palette::Never | Palette::Sixteen => BOLD,
+            Palette::Light => Style::new().fg(Color::Indexed(130)),
+            Palette::Dark => Style::new().fg(Color::Indexed(214)),
+            Palette::Any => Style::new().fg(Color::Indexed(166)),
+        }
+    }
+
     /// For the `!` before a conflicting term, and a violated invariant.
     pub(crate) fn alarm(&self) -> Style {
         match self.palette {
@@ -418,6 +441,11 @@ impl Theme {
             Palette::Any => &LINE_ANY,
         };
         Style::new().fg(Color::Indexed(for_term(colors, term)))
+    }
+
+    /// For a line in a term's colour that should not draw attention.
+    pub(crate) fn wire(&self, term: Term) -> Style {
+        self.foreground(for_term(&WIRE_DARK, term), for_term(&WIRE_LIGHT, term), self.line(term))
     }
 
     /// For a running election timer. In term 0 it is grey: dimmer than the timer that runs out first, and brighter than

@@ -2,7 +2,6 @@
 
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::session::RequestRecord;
-use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Outcome, RequestId};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::{View, request_status, words};
@@ -61,7 +60,7 @@ pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &m
     shown.sort_by_key(|(record, ..)| record.id);
     for (index, (record, request, width, status)) in shown.into_iter().enumerate() {
         pen.skip(if index == 0 { 0 } else { GAP }).cut(&request, width, theme.text());
-        pen.text(&server_suffix(record), theme.label());
+        pen.text(&request_status::server_suffix(&record.what, record.node), theme.label());
         pen.skip(STATUS_GAP).text(&status.content, status.style);
     }
     let counter = counter(undrawn_count);
@@ -82,7 +81,7 @@ fn fit<'a>(
     let mut shown = Vec::new();
     for &record in records {
         let request = words::request_in_brief(view, &record.what, words::REQUEST_WIDTH_MAX);
-        let server = server_suffix(record);
+        let server = request_status::server_suffix(&record.what, record.node);
         let is_pending = record.outcome.is_none();
         let status = status(view, record, brevity, shown.is_empty());
         let undrawn_after =
@@ -119,14 +118,6 @@ fn status(
         (None, Some((state, _))) if omits_reason => Span::styled(state.to_owned(), status.style),
         _ => status,
     }
-}
-
-/// ` at s1`, or nothing for a membership change or a leadership transfer.
-fn server_suffix(record: &RequestRecord) -> String {
-    if matches!(record.what, Request::Members(_) | Request::Voters(_) | Request::Transfer { .. }) {
-        return String::new();
-    }
-    record.node.map(|node| format!(" at {node}")).unwrap_or_default()
 }
 
 fn counter(pending_count: usize) -> String {

@@ -1,6 +1,5 @@
 //! Draws deleted entries below a server's log, or as a note after the log if each server has only one line.
 
-use super::entry_text::cell_text;
 use super::grid::{Form, Grid};
 use super::style::TableKind;
 use super::table::Table;
@@ -11,6 +10,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::cluster_panes::store::values::group_name;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::entry_text::cell_text;
 use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

@@ -1,7 +1,6 @@
 //! The parts of the Logs pane: the indexes, a server's entries and snapshot, and the mark of a compared entry.
 
 use super::entry_cell::{CellShape, EntryCell};
-use super::entry_text::{cell_text, skip_note};
 use super::grid::{Column, Form, Grid};
 use super::snapshot_box::SnapshotBox;
 use crate::raft::ids::Index;
@@ -10,6 +9,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::tui::toolkit::pen::{Pen, columns, digits};
 use crate::tui::view_model::View;
+use crate::tui::view_model::entry_text::{cell_text, skip_note};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;

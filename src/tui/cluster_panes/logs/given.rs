@@ -2,7 +2,6 @@
 
 use super::entries;
 use super::entry_cell::{CellShape, EntryCell};
-use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Column, Outline, Widths};
 use super::log_notes::LogNotes;
 use super::style::{TableKind, TableStyle};
@@ -17,6 +16,7 @@ use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::picture::{Count, CutOff};
 use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use crate::tui::view_model::{ServerStatus, Target, View};
 use crate::tui::widgets::log_editor::{Canvas, LogEditor};
 use ratatui::buffer::Buffer;

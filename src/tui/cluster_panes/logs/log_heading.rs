@@ -2,7 +2,6 @@
 //! deletion.
 
 use super::deleted;
-use super::entry_text::cell_text;
 use super::grid::Form;
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
@@ -12,6 +11,7 @@ use crate::sim::cluster::NodeView;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::view_model::entry_text::cell_text;
 use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::view_model::{View, words};
 use ratatui::buffer::Buffer;

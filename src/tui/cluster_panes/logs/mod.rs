@@ -9,7 +9,6 @@ pub(crate) mod clients;
 mod deleted;
 mod entries;
 pub(crate) mod entry_cell;
-mod entry_text;
 pub(crate) mod given;
 mod grid;
 mod key_commands;

@@ -4,7 +4,6 @@
 
 use super::entries::distinct_entries_at;
 use super::entry_cell::CellShape;
-use super::entry_text::{COMMAND_WIDTH_MAX, cell_width};
 use super::grid::{Form, Grid, Outline, Widths};
 use super::key_commands::{KeyCommands, conflict_start};
 use super::repair;
@@ -19,6 +18,7 @@ use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::View;
+use crate::tui::view_model::entry_text::{COMMAND_WIDTH_MAX, cell_width};
 use std::ops::RangeInclusive;
 
 /// The number of entries at the end of a log that count as recent.

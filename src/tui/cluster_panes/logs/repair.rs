@@ -3,7 +3,6 @@
 //!
 //! Here, the *leader* is the upper server of [`View::repair_pair`]. It may be stale, or may not lead at all.
 
-use super::entry_text::cell_text;
 use super::grid::{Form, Grid, Outline};
 use super::outline::first_indexes;
 use super::style::TableKind;
@@ -21,6 +20,7 @@ use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::View;
+use crate::tui::view_model::entry_text::cell_text;
 use crate::tui::view_model::picture::log_check::next_index_move;
 use crate::tui::view_model::subject::FrameSubject;
 use crate::tui::view_model::words::first_that_fits;

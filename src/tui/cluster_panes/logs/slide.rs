@@ -1,12 +1,12 @@
 //! Turns a picture into a slide that shows only its logs.
 
-use super::entry_text::content_text;
 use crate::raft::ids::Index;
 use crate::raft::node::Role;
 use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::picture::{Log, Picture, Row, Source, Tile};
 use crate::tui::toolkit::svg::slide::{Slide, SlideBox, SlideRow};
 use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::picture::Scope;
 use crate::tui::view_model::shorten::Shortener;
 
@@ -18,7 +18,7 @@ const COMMAND_WIDTH: u16 = 16;
 
 pub(crate) fn of(picture: &Picture<'_>, shortener: Shortener<'_>) -> Slide {
     match picture.source {
-        Source::Run => of_run(picture, shortener),
+        Source::Run | Source::Trace { .. } => of_run(picture, shortener),
         Source::GivenLogs { skipped } => Slide {
             skipped: skipped.0,
             rows: picture.rows.iter().map(|row| given_row(row, shortener)).collect(),

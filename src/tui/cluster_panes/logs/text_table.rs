@@ -1,10 +1,10 @@
 //! A picture in words, for a slide's reader who cannot see it: the servers, their stores and the network.
 
-use super::entry_text::content_text;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::event::words::joined;
 use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::picture::{LinkFault, Log, Network, Picture, Row, Store, Tile};
+use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::picture::Scope;
 use crate::tui::view_model::shorten::Shortener;
 use crate::tui::view_model::words;

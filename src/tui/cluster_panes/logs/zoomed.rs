@@ -4,7 +4,6 @@
 //! index then has its own lines.
 
 use super::entry_cell::CellShape;
-use super::entry_text::{cell_text, cell_width};
 use super::{entries, outline};
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
@@ -14,6 +13,7 @@ use crate::tui::state::layout::{RPC_HEIGHT_MIN, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::entry_text::{cell_text, cell_width};
 use crate::tui::view_model::{Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};

@@ -6,6 +6,7 @@ use crate::raft::ids::{NodeSet, Tick};
 use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
 use crate::tui::state::layout::SIZE_MIN;
+use crate::tui::toolkit::pace::duration_text;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::picture::{Clock, Notice, Pace};
 use crate::tui::view_model::keymap::BindingId;
@@ -266,10 +267,10 @@ fn process_status(view: &View<'_>) -> Vec<String> {
         Notice::Simulated(tick) => Some(format!("SIMULATED from tick {tick}")),
         Notice::Backlog(count) => Some(format!("{count} to come")),
         Notice::NoRecord { server, seconds } => {
-            Some(format!("{sign} no record of {server} for {}", words::duration_text(seconds)))
+            Some(format!("{sign} no record of {server} for {}", duration_text(seconds)))
         }
         Notice::Silent { servers, seconds } => {
-            let duration = words::duration_text(seconds);
+            let duration = duration_text(seconds);
             Some(format!("{sign} {} silent for {duration}", servers.listed()))
         }
         _ => None,

@@ -10,10 +10,10 @@ use crate::raft::node::event::JointStep;
 pub struct Log<'a> {
     /// The last entry that its snapshot covers.
     pub snapshot: Option<LogPosition>,
-    /// Consecutive entries after the snapshot. The log may have others before and after them.
+    /// Entries after the snapshot, in order. The log may have others before, between and after them.
     pub tiles: Vec<Tile<'a>>,
     pub last_index: Index,
-    /// `None` while the server is down.
+    /// `None` while the server is down. In a trace, only an applied entry shows that the server knows of its commit.
     pub commit_index: Option<Index>,
     /// The first index at which another entry is committed. It need not be among the tiles.
     pub first_conflict: Option<Index>,
@@ -44,6 +44,18 @@ pub struct TileMarks {
     pub is_skipped: bool,
     /// A play's text names it.
     pub is_pointed_at: bool,
+    pub certainty: Certainty,
+}
+
+/// How well an entry is known. Only a trace leaves doubts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Certainty {
+    #[default]
+    Certain,
+    /// The entry has reached the server, which has not confirmed it.
+    Possible,
+    /// The trace does not say which entry it is, so its term means nothing.
+    Unnamed,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -75,6 +87,21 @@ pub struct Deleted<'a> {
     pub replacing_term: Option<Term>,
     /// What sentences call them: `x=1 and y=2 (#2-3)`.
     pub name: String,
+}
+
+impl<'a> Log<'a> {
+    pub fn tile(&self, index: Index) -> Option<&Tile<'a>> {
+        let position = self.tiles.binary_search_by_key(&index, |tile| tile.index).ok()?;
+        self.tiles.get(position)
+    }
+
+    pub(crate) fn snapshot_covers(&self, index: Index) -> bool {
+        self.snapshot.is_some_and(|last| index <= last.index)
+    }
+
+    pub(crate) fn has_committed(&self, index: Index) -> bool {
+        Some(index) <= self.commit_index
+    }
 }
 
 impl Deleted<'_> {

@@ -5,12 +5,17 @@
 //! Whatever is in a picture may be shown. A fact that a question or a role play hides is absent, and so is one that the
 //! source does not have. [`crate::tui::view_model::picture`] builds pictures, and makes those decisions. A picture borrows
 //! nothing but what users wrote, such as keys and values. That text is neither escaped nor shortened.
+//!
+//! To draw a picture, [`fit`] its parts into areas, and [`paint`] what is [`placed`] there.
 
 mod comparison;
 mod count;
+pub mod fit;
 mod log;
 mod network;
 mod notice;
+mod paint;
+pub mod placed;
 mod request;
 mod row;
 mod store;
@@ -19,9 +24,11 @@ pub use crate::sim::explain::facts::links::LinkFault;
 pub use crate::sim::explain::facts::reach::Direction;
 pub use comparison::{Check, Compared, Comparison, NextIndexMove, PrevEntry};
 pub use count::{Count, Voters};
-pub use log::{Content, Deleted, Log, Tile, TileMarks};
+pub use log::{Certainty, Content, Deleted, Log, Tile, TileMarks};
+pub(crate) use network::PROGRESS_LOST;
 pub use network::{Message, Network, Transit, Wire};
 pub use notice::{Clock, Notice, Pace};
+pub use paint::paint;
 pub use request::{Answer, ClientRequest, Obstacle, RequestState, Wait};
 pub use row::{
     Condition, CutOff, FollowerProgress, Row, Status, Timer, TimerState, Vote, VoteFate,
@@ -60,6 +67,8 @@ pub enum Source {
     Run,
     /// Logs as a user wrote them, which no cluster may be able to reach. Their indexes begin after `skipped`.
     GivenLogs { skipped: Index },
+    /// What the lines of another Raft's trace prove. The trace adds `origin` to every index.
+    Trace { origin: i64 },
 }
 
 /// What keys act on.
@@ -71,7 +80,32 @@ pub struct Selection {
     pub message: Option<MessageNumber>,
 }
 
-impl Picture<'_> {
+impl<'a> Picture<'a> {
+    pub fn row(&self, server: NodeId) -> Option<&Row<'a>> {
+        self.rows.iter().find(|row| row.server == server)
+    }
+
+    /// What sentences call a server. It need not have a row.
+    pub(crate) fn name(&self, server: NodeId) -> String {
+        self.row(server).map_or_else(|| server.to_string(), |row| row.name.clone())
+    }
+
+    /// An index as its source writes it.
+    pub(crate) fn written(&self, index: Index) -> i128 {
+        let origin = if let Source::Trace { origin } = self.source { origin } else { 0 };
+        i128::from(index.0) + i128::from(origin)
+    }
+
+    /// `#4`, or `#4-7`.
+    pub(crate) fn written_range(&self, first: Index, last: Index) -> String {
+        let start = format!("#{}", self.written(first));
+        if first == last { start } else { format!("{start}-{}", self.written(last)) }
+    }
+
+    pub(crate) fn is_trace(&self) -> bool {
+        matches!(self.source, Source::Trace { .. })
+    }
+
     /// The end of the longest log.
     pub fn last_index(&self) -> Index {
         self.rows.iter().map(|row| row.log.last_index).max().unwrap_or_default()

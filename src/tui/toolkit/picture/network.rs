@@ -49,3 +49,44 @@ pub enum Transit {
     Held,
     Lost,
 }
+
+/// In a still frame, a message is at least this many ticks from either end of its way.
+const STILL_MARGIN_TICKS: f64 = 0.5;
+/// A message that arrives within the current tick is drawn ahead of those that were sent in it.
+const PROGRESS_DUE: f64 = 0.9;
+/// Where a lost message ends.
+pub(crate) const PROGRESS_LOST: f64 = 0.35;
+
+impl Network {
+    pub(crate) fn fault(&self, from: NodeId, to: NodeId) -> Option<LinkFault> {
+        self.wires.iter().find(|wire| (wire.from, wire.to) == (from, to))?.fault
+    }
+
+    /// Whether two servers are on different sides.
+    pub(crate) fn separates(&self, one: NodeId, other: NodeId) -> bool {
+        let side = |server| self.sides.iter().position(|side| side.contains(server));
+        side(one).zip(side(other)).is_some_and(|(one, other)| one != other)
+    }
+}
+
+impl Transit {
+    /// How far a message has travelled, from 0 to 1. `elapsed` is the part of the current tick that has
+    /// passed, if the clock runs.
+    #[expect(clippy::cast_precision_loss, reason = "it is a position on the screen")]
+    pub(crate) fn progress(self, now: Tick, elapsed: Option<f64>) -> f64 {
+        let (sent, due) = match self {
+            Self::Moving { sent, due } => (sent, due),
+            Self::Held => return 1.0,
+            Self::Lost => return PROGRESS_LOST,
+        };
+        let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
+        let age = ticks(sent, now);
+        let travel_time = (age + ticks(now, due)).max(1.0);
+        let travelled = match elapsed {
+            Some(elapsed) => (age + elapsed).min(travel_time),
+            None if due <= now => travel_time * PROGRESS_DUE,
+            None => (age + STILL_MARGIN_TICKS).min(travel_time - STILL_MARGIN_TICKS),
+        };
+        travelled / travel_time
+    }
+}

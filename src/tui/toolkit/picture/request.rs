@@ -75,3 +75,14 @@ pub struct Answer<'a> {
     /// The outcome is unknown, but a retry of the command was answered.
     pub has_answered_retry: bool,
 }
+
+impl Answer<'_> {
+    /// Whether it is stale or a refusal, or leaves the outcome unknown.
+    pub(crate) fn has_failed(self) -> bool {
+        let is_failure = matches!(
+            self.outcome,
+            Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_)
+        );
+        self.is_stale || is_failure
+    }
+}

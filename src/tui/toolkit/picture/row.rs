@@ -10,6 +10,8 @@ pub struct Row<'a> {
     pub server: NodeId,
     /// What sentences call it.
     pub name: String,
+    /// What a column of names calls it, if that differs: `3` for `server 3`.
+    pub short_name: Option<String>,
     /// What the user wrote before its log.
     pub label: Option<&'a str>,
     pub status: Status,
@@ -24,6 +26,8 @@ pub struct Row<'a> {
     pub open_vote: Option<Vote>,
     /// The other server that it takes for the leader.
     pub follows: Option<NodeId>,
+    /// It is known to take no server for the leader, not even itself.
+    pub is_leaderless: bool,
     /// The votes or pre-votes that it is collecting.
     pub votes: Option<Count>,
     /// A leader's oldest uncommitted entry, and the copies that it knows of.
@@ -36,6 +40,8 @@ pub struct Row<'a> {
     /// Every leader has one while leases are on. It has no ticks left if the leader holds no lease.
     pub lease: Option<Timer>,
     pub log: Log<'a>,
+    /// The last index that a traced server has applied, as its `apply` lines write it.
+    pub applied: Option<i64>,
     /// `None` while it is down.
     pub store: Option<Store<'a>>,
 }
@@ -46,6 +52,7 @@ impl Row<'_> {
         Self {
             server,
             name,
+            short_name: None,
             label: None,
             status,
             is_out_unawares: false,
@@ -54,6 +61,7 @@ impl Row<'_> {
             voted_for: None,
             open_vote: None,
             follows: None,
+            is_leaderless: false,
             votes: None,
             copies: None,
             confirmations: None,
@@ -61,14 +69,29 @@ impl Row<'_> {
             timer: None,
             lease: None,
             log: Log::default(),
+            applied: None,
             store: None,
         }
+    }
+
+    pub(crate) fn is_down(&self) -> bool {
+        match self.status.condition {
+            Some(Condition::Down | Condition::Damaged) => true,
+            Some(Condition::Removed) => self.status.role.is_none(),
+            _ => false,
+        }
+    }
+
+    /// Whether it leads or asks for votes or pre-votes, and so sends requests.
+    pub(crate) fn is_speaker(&self) -> bool {
+        let roles = [Role::Leader, Role::Candidate, Role::PreCandidate];
+        !self.is_down() && self.status.role.is_some_and(|role| roles.contains(&role))
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Status {
-    /// A server that is down has none, unless its given log names one.
+    /// A server that is down has none, unless its given log names one. A trace may not show it.
     pub role: Option<Role>,
     pub condition: Option<Condition>,
     /// Set for a running leader that reaches no majority.

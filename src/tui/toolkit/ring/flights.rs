@@ -10,17 +10,11 @@ use super::{CELL_HEIGHT, CELL_WIDTH, Ring};
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::transport::InFlight;
 use crate::tui::toolkit::dots::{Bounds, Point, distance};
+use crate::tui::toolkit::picture::{PROGRESS_LOST, Transit};
 use crate::tui::toolkit::walls::Route;
 use ratatui::layout::{Rect, Size};
 use std::collections::BTreeSet;
 
-/// How far along its link a lost message is drawn.
-const PROGRESS_LOST: f64 = 0.35;
-/// How far along its link a message that is due is drawn when the picture is not animated.
-const PROGRESS_DUE: f64 = 0.9;
-/// When the picture is not animated, a message that is not yet due stays this many ticks of travel away from both ends
-/// of its link. Its trail then shows the sender, and replies to one server do not pile up.
-const STILL_MARGIN_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
 /// The cosine of the largest angle allowed between an arrow and the direction to the centre of the receiver's card.
@@ -78,16 +72,9 @@ impl FlightPath {
 
     /// `elapsed` is the part of the next tick that has passed, or `None` in a still frame.
     pub(crate) fn of(flight: &InFlight, now: Tick, elapsed: Option<f64>) -> Self {
-        let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
-        let age = ticks(flight.sent, now);
-        let travel_time = (age + ticks(now, flight.due)).max(1.0);
-        let travelled = match elapsed {
-            Some(elapsed) => (age + elapsed).min(travel_time),
-            // It arrives within the current tick, so it is drawn ahead of those that were sent in that tick.
-            None if flight.due <= now => travel_time * PROGRESS_DUE,
-            None => (age + STILL_MARGIN_TICKS).min(travel_time - STILL_MARGIN_TICKS),
-        };
-        Self::new(flight.envelope.from, flight.envelope.to, travelled / travel_time)
+        let progress =
+            Transit::Moving { sent: flight.sent, due: flight.due }.progress(now, elapsed);
+        Self::new(flight.envelope.from, flight.envelope.to, progress)
     }
 
     /// A message that never arrives.

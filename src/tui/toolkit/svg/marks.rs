@@ -27,12 +27,12 @@ const DOT_SIZE: u32 = 20;
 /// The box-drawing characters that become rectangles, with the weight of each arm from the middle of the cell: left,
 /// right, up and down.
 #[rustfmt::skip]
-const ARMS: [(char, [u32; 4]); 17] = [
+const ARMS: [(char, [u32; 4]); 19] = [
     ('─', [1, 1, 0, 0]), ('━', [2, 2, 0, 0]), ('│', [0, 0, 1, 1]), ('┃', [0, 0, 2, 2]),
     ('┌', [0, 1, 0, 1]), ('┏', [0, 2, 0, 2]), ('┐', [1, 0, 0, 1]), ('┓', [2, 0, 0, 2]),
     ('└', [0, 1, 1, 0]), ('┗', [0, 2, 2, 0]), ('┘', [1, 0, 1, 0]), ('┛', [2, 0, 2, 0]),
     ('┬', [1, 1, 0, 1]), ('├', [0, 1, 1, 1]), ('┤', [1, 0, 1, 1]), ('┼', [1, 1, 1, 1]),
-    ('╸', [2, 0, 0, 0]),
+    ('╸', [2, 0, 0, 0]), ('╰', [0, 1, 1, 0]), ('╯', [1, 0, 1, 0]),
 ];
 
 /// In drawing order.
@@ -210,6 +210,9 @@ fn rectangles_of(symbol: char) -> Option<Vec<[u32; 4]>> {
             Some(dots.map(rectangle).collect())
         }
         '▀' => Some(vec![[0, 0, CELL_WIDTH, CELL_HEIGHT / 2]]),
+        '▄' => Some(vec![[0, CELL_HEIGHT / 2, CELL_WIDTH, CELL_HEIGHT / 2]]),
+        '╌' => Some(vec![[0, 8 * LINE_WIDTH, CELL_WIDTH / 2, LINE_WIDTH]]),
+        '┆' => Some([1, 7, 13].map(|y| [4, y, 1, 3].map(|it| it * LINE_WIDTH)).into()),
         // The code points run from the full block down to one eighth.
         '█'..='▏' => {
             let eighths = 8 - (u32::from(symbol) - u32::from('█'));

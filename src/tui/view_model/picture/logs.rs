@@ -6,16 +6,57 @@ use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload, RaftLog};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::removals::RemovalCause;
-use crate::tui::toolkit::picture::{Content, Deleted, Log, Tile, TileMarks};
+use crate::tui::toolkit::picture::{Certainty, Content, Deleted, Log, Tile, TileMarks};
 use crate::tui::view_model::View;
+use std::ops::RangeInclusive;
+
+/// How many entries are listed on each side of one that matters, other than the chosen one.
+const NEIGHBOURS: u64 = 4;
 
 impl<'a> View<'a> {
-    pub(super) fn log(&self, node: NodeView<'a>, scope: Scope) -> Log<'a> {
+    /// The indexes that every log lists if the scope is aligned, as ranges in order that do not overlap.
+    pub(super) fn aligned_indexes(&self, entries_max: u64) -> Vec<RangeInclusive<Index>> {
+        let around =
+            |index: Index, reach: u64| Index(index.0.saturating_sub(reach))..=index.plus(reach);
+        let last_index = self.seen_nodes().map(|node| node.log().last_index()).max();
+        let mut ranges =
+            vec![around(last_index.unwrap_or_default(), entries_max.saturating_sub(1))];
+        ranges.extend(self.chosen_index().map(|index| around(index, entries_max / 2)));
+        let mut landmarks: Vec<Index> = Vec::new();
+        landmarks
+            .extend(self.comparison().iter().flat_map(|it| &it.marks).map(|(_, index)| *index));
+        landmarks
+            .extend(self.pointers().iter().filter_map(|it| Some(*it.indexes.as_ref()?.start())));
+        landmarks.extend(self.deletions().map(|deletion| deletion.first.index));
+        if self.shows().conflict_marks {
+            landmarks.extend(self.seen_nodes().filter_map(|node| self.facts.first_conflict(node)));
+        }
+        ranges.extend(landmarks.into_iter().map(|index| around(index, NEIGHBOURS)));
+        ranges.sort_by_key(|range| *range.start());
+        ranges.dedup_by(|later, kept| {
+            let overlaps = later.start() <= kept.end();
+            if overlaps {
+                *kept = *kept.start()..=*kept.end().max(later.end());
+            }
+            overlaps
+        });
+        ranges
+    }
+
+    pub(super) fn log(
+        &self,
+        node: NodeView<'a>,
+        scope: Scope,
+        aligned: Option<&[RangeInclusive<Index>]>,
+    ) -> Log<'a> {
         let shows = self.shows();
         let shows_conflicts =
             shows.conflict_marks || (scope.brackets_committed && shows.viewpoint.is_none());
         let log = node.log();
-        let tiles: Vec<_> = entries_in_scope(log, log.first_index(), scope)
+        let own = [indexes_in_scope(log, scope)];
+        let ranges = aligned.unwrap_or(&own).iter().cloned();
+        let tiles: Vec<_> = ranges
+            .flat_map(|indexes| entries_within(log, log.first_index(), indexes))
             .map(|entry| self.tile(entry, self.marks(node, entry, shows_conflicts)))
             .collect();
         // With a rule off, the binary search can miss a conflict, so the tiles are checked too.
@@ -45,13 +86,15 @@ impl<'a> View<'a> {
             is_unsynced: entry.index > node.durable_index(),
             is_skipped: self.has_skipped(node, entry),
             is_pointed_at: self.points_at_entry(node.id(), entry.index),
+            certainty: Certainty::Certain,
         }
     }
 
     fn deleted(&self, node: NodeView<'a>, scope: Scope) -> Option<Deleted<'a>> {
         let deletion = self.deletion(node)?;
         let entries = &deletion.removal.entries;
-        let in_scope = entries_in_scope(entries, deletion.first.index, scope);
+        let in_scope =
+            entries_within(entries, deletion.first.index, indexes_in_scope(entries, scope));
         let is_conflict = deletion.removal.cause == RemovalCause::Conflict;
         Some(Deleted {
             first: deletion.first.position(),
@@ -83,9 +126,18 @@ impl<'a> View<'a> {
     }
 }
 
-/// The entries of a log from `first` on that are within the scope.
-fn entries_in_scope(log: &RaftLog, first: Index, scope: Scope) -> impl Iterator<Item = Entry<'_>> {
+/// The indexes that a log lists unless the scope is aligned.
+fn indexes_in_scope(log: &RaftLog, scope: Scope) -> RangeInclusive<Index> {
     let last = scope.through.map_or(log.last_index(), |index| index.min(log.last_index()));
-    let first = Index(last.0.saturating_sub(scope.entries_max)).next().max(first);
-    log.iter_from(first).take_while(move |entry| entry.index <= last)
+    Index(last.0.saturating_sub(scope.entries_max)).next()..=last
+}
+
+/// The entries of a log at these indexes, from `first` on.
+fn entries_within(
+    log: &RaftLog,
+    first: Index,
+    indexes: RangeInclusive<Index>,
+) -> impl Iterator<Item = Entry<'_>> {
+    let (start, last) = indexes.into_inner();
+    log.iter_from(start.max(first)).take_while(move |entry| entry.index <= last)
 }

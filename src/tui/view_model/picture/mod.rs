@@ -11,6 +11,7 @@ pub(crate) mod log_check;
 mod logs;
 mod network;
 mod notices;
+mod placing;
 mod requests;
 mod rows;
 pub(super) mod status;
@@ -22,7 +23,7 @@ pub(crate) use given_logs::of_given_logs;
 use super::View;
 use crate::raft::ids::Index;
 use crate::raft::node::Tally;
-use crate::tui::toolkit::picture::{Count, Picture, Selection, Source};
+use crate::tui::toolkit::picture::{Count, Picture, Selection, Source, fit};
 
 /// How much of the logs and the stores a picture holds.
 #[derive(Clone, Copy, Debug)]
@@ -30,6 +31,9 @@ pub struct Scope {
     /// Each log gives its last `entries_max` entries up to this index, or up to its end.
     pub through: Option<Index>,
     pub entries_max: u64,
+    /// Every log gives the same indexes instead: the last `entries_max` of the longest log, and those around each entry
+    /// that is chosen, compared, conflicting, deleted or pointed at.
+    pub is_aligned: bool,
     pub keys_max: usize,
     /// Set for a drawing with one bracket below the committed indexes of all logs. Conflicts are then reported even at a
     /// question, because the bracket would otherwise mark them as committed.
@@ -39,7 +43,12 @@ pub struct Scope {
 impl Scope {
     /// The newest entries of each log, and the most important keys.
     pub const fn newest(entries_max: u64, keys_max: usize) -> Self {
-        Self { through: None, entries_max, keys_max, brackets_committed: false }
+        Self { through: None, entries_max, is_aligned: false, keys_max, brackets_committed: false }
+    }
+
+    /// What the rows need, and the most important keys.
+    pub const fn for_rows(keys_max: usize) -> Self {
+        Self { is_aligned: true, ..Self::newest(fit::ENTRIES_MAX, keys_max) }
     }
 }
 
@@ -47,9 +56,14 @@ impl<'a> View<'a> {
     pub fn picture(&self, scope: Scope) -> Picture<'a> {
         let stores = self.stores(scope);
         let (requests, unlisted_requests) = self.requests();
+        let aligned = scope.is_aligned.then(|| self.aligned_indexes(scope.entries_max));
+        let row = |node| {
+            let log = self.log(node, scope, aligned.as_deref());
+            self.server_row(node, log, &stores, scope)
+        };
         Picture {
             source: Source::Run,
-            rows: self.seen_nodes().map(|node| self.server_row(node, &stores, scope)).collect(),
+            rows: self.seen_nodes().map(row).collect(),
             committed: self.committed(),
             comparison: self.comparison().cloned(),
             deletion_news: self.deletion_sentences(),

@@ -9,13 +9,14 @@ use crate::raft::transport::Envelope;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::election::grants_vote;
 use crate::sim::explain::facts::reads::awaited_rounds;
-use crate::tui::toolkit::picture::{Count, FollowerProgress, Row, Stores, Vote, VoteFate};
+use crate::tui::toolkit::picture::{Count, FollowerProgress, Log, Row, Stores, Vote, VoteFate};
 use crate::tui::view_model::View;
 
 impl<'a> View<'a> {
     pub(super) fn server_row(
         &self,
         node: NodeView<'a>,
+        log: Log<'a>,
         stores: &Stores<'a>,
         scope: Scope,
     ) -> Row<'a> {
@@ -33,7 +34,7 @@ impl<'a> View<'a> {
             followers: self.followers(node),
             timer: self.timers().timer(server),
             lease: lease(node),
-            log: self.log(node, scope),
+            log,
             store: super::stores::store(node, stores, scope),
             ..Row::new(server, server.to_string(), self.status(node))
         };
@@ -46,6 +47,7 @@ impl<'a> View<'a> {
     /// Adds the facts that interpret a server's state.
     fn explain(&self, node: NodeView<'a>, row: &mut Row<'a>) {
         row.follows = node.leader().filter(|leader| *leader != node.id());
+        row.is_leaderless = node.is_up() && node.leader().is_none();
         if let Some(vote) = &mut row.open_vote {
             vote.fate = self.fate_of_vote(node, vote.candidate);
         }

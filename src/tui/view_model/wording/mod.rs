@@ -1,6 +1,7 @@
 //! Turns values and events into the text that several panes show.
 
 mod comparison;
+pub(crate) mod entry_text;
 mod feed_words;
 pub(crate) mod latency;
 pub(crate) mod request_status;

@@ -2,9 +2,11 @@
 
 use super::shorten;
 use super::words::count;
+use crate::raft::ids::NodeId;
 use crate::raft::node::{ReadBasis, ReadProof};
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::session::RequestRecord;
+use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::clauses::what_ended_wait;
 use crate::sim::cluster::event::{Outcome, TransferFailure, UnknownReason};
 use crate::tui::feed::refusals::refused_request_status;
@@ -38,6 +40,36 @@ pub(crate) fn of_state(
     }
 }
 
+/// A status in full, without how long it took, and also without the reason why it has no answer yet.
+pub(crate) fn wordings(
+    view: &View<'_>,
+    record: &RequestRecord,
+    state: RequestState<'_>,
+    value_width: u16,
+) -> [String; 3] {
+    let text = |state| of_state(view, record, state, value_width).content.into_owned();
+    let timeless = match state {
+        RequestState::Answered(answer) => {
+            text(RequestState::Answered(Answer { ticks: 0, ..answer }))
+        }
+        _ => text(state),
+    };
+    let bare = match state {
+        RequestState::Waiting(_) => text(RequestState::Waiting(None)),
+        RequestState::Stuck(_) => "stuck".to_owned(),
+        RequestState::Answered(_) => timeless.clone(),
+    };
+    [text(state), timeless, bare]
+}
+
+/// ` at s1`, or nothing for a membership change or a leadership transfer.
+pub(crate) fn server_suffix(request: &Request, server: Option<NodeId>) -> String {
+    if matches!(request, Request::Members(_) | Request::Voters(_) | Request::Transfer { .. }) {
+        return String::new();
+    }
+    server.map(|server| format!(" at {server}")).unwrap_or_default()
+}
+
 fn server_of(record: &RequestRecord) -> String {
     record.node.map_or("nobody".to_owned(), |node| node.to_string())
 }
@@ -55,12 +87,7 @@ fn answer_status(
     if answer.is_stale {
         text = format!("stale{} {text}", if text.starts_with("value") { "" } else { "," });
     }
-    let has_failed = answer.is_stale
-        || matches!(
-            answer.outcome,
-            Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_)
-        );
-    Span::styled(text, if has_failed { view.theme.lost() } else { view.theme.loud() })
+    Span::styled(text, if answer.has_failed() { view.theme.lost() } else { view.theme.loud() })
 }
 
 /// An outcome stays on the screen while the cluster moves on, so it is in the past tense.

@@ -96,15 +96,6 @@ pub(crate) fn payload(view: &View<'_>, payload: Payload<'_>) -> String {
     }
 }
 
-/// Formats seconds in the largest unit of which there are at least two: `3 s`, `5 min`, `9 h`.
-pub(crate) fn duration_text(seconds: u64) -> String {
-    match seconds {
-        0..120 => format!("{seconds} s"),
-        120..7200 => format!("{} min", seconds / 60),
-        _ => format!("{} h", seconds / 3600),
-    }
-}
-
 /// The first of the texts that fits into `width` columns, or else the last one. Pass the longest first.
 pub(crate) fn first_that_fits(texts: impl IntoIterator<Item = String>, width: u16) -> String {
     let mut last = String::new();

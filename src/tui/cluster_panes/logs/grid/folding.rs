@@ -11,9 +11,9 @@
 
 use super::{Form, Grid, GridBuilder, Outline, Widths, indexes};
 use crate::raft::ids::Index;
-use crate::tui::cluster_panes::logs::entry_text::COMMAND_WIDTH_MAX;
 use crate::tui::cluster_panes::logs::key_commands::KeyCommands;
 use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::view_model::entry_text::COMMAND_WIDTH_MAX;
 use crate::tui::view_model::words;
 use std::ops::RangeInclusive;
 

@@ -71,6 +71,8 @@ impl Judge<'_> {
         if self.truth.follows {
             let leader = s.leader.filter(|id| s.up && *id != s.id && self.is_observer());
             same("its leader", &row.follows.map(|id| id.0), &leader)?;
+            let is_leaderless = s.up && s.leader.is_none() && s.role != Role::Leader;
+            same("having no leader", &row.is_leaderless, &(is_leaderless && self.is_observer()))?;
         }
         Ok(())
     }

@@ -10,7 +10,7 @@ use crate::tui::view_model::View;
 use crate::tui::view_model::shorten::{self, DISTINCT_WIDTH_MIN, Shortener};
 
 /// A command of up to this many columns is never shortened.
-pub(super) const COMMAND_WIDTH_MAX: u16 = 22;
+pub(crate) const COMMAND_WIDTH_MAX: u16 = 22;
 /// A shortened command keeps this much of its key, however narrow its cell should be.
 const KEY_WIDTH_MIN: u16 = 11;
 
@@ -21,7 +21,7 @@ pub(crate) fn cell_text(view: &View<'_>, entry: Entry<'_>, width: u16) -> String
 
 /// An entry's command: `x=5`, `del x`, `no-op`, `y=1 c1:2`, or `+s4` or `C_new` for a membership change. An entry from a `preset`
 /// shows none, as in the paper. A long command is shortened to [`cell_width`].
-pub(super) fn content_text(content: &Content<'_>, shortener: Shortener<'_>, width: u16) -> String {
+pub(crate) fn content_text(content: &Content<'_>, shortener: Shortener<'_>, width: u16) -> String {
     match content {
         Content::Command(command, serial) => {
             let serial = serial_text(*serial);
@@ -43,7 +43,7 @@ pub(super) fn content_text(content: &Content<'_>, shortener: Shortener<'_>, widt
 }
 
 /// The columns that [`cell_text`] and [`skip_note`] may take, which can exceed `width`. They do not depend on other entries.
-pub(super) fn cell_width(view: &View<'_>, entry: Entry<'_>, width: u16) -> u16 {
+pub(crate) fn cell_width(view: &View<'_>, entry: Entry<'_>, width: u16) -> u16 {
     let content = view.content(entry);
     let Content::Command(command, serial) = content else {
         return columns(&content_text(&content, view.shortener(), width));
@@ -54,7 +54,7 @@ pub(super) fn cell_width(view: &View<'_>, entry: Entry<'_>, width: u16) -> u16 {
 }
 
 /// What follows [`cell_text`] in a server's own cell.
-pub(super) fn skip_note(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> &'static str {
+pub(crate) fn skip_note(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> &'static str {
     if view.has_skipped(node, entry) { " skipped" } else { "" }
 }
 

@@ -1,0 +1,183 @@
+//! Places the top line: the clock, a split, the notices, and in the room that is left the legend of the logs.
+
+use super::{legend, short_names};
+use crate::raft::node::event::words::count;
+use crate::tui::toolkit::pace::duration_text;
+use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::toolkit::picture::placed::{Ink, Part, Placed};
+use crate::tui::toolkit::picture::{Clock, LinkFault, Network, Notice, Pace, Picture};
+use crate::tui::toolkit::theme::Theme;
+use ratatui::layout::Rect;
+
+/// The least columns of the clock's state and of its tick, so that the notices stay in place.
+const PACE_WIDTH: usize = 7;
+const TICK_WIDTH: usize = 7;
+/// The columns of ` +2`.
+const OVERFLOW_WIDTH: u16 = 3;
+/// With more faulty links than this, they are counted and not named.
+const LINKS_NAMED_MAX: usize = 3;
+
+struct Item {
+    /// A long and a short wording.
+    texts: [String; 2],
+    ink: Ink,
+    /// It gets room before all others, except for an alarm.
+    is_urgent: bool,
+}
+
+impl Item {
+    fn new(long: impl Into<String>, short: impl Into<String>, ink: Ink) -> Self {
+        Self { texts: [long.into(), short.into()], ink, is_urgent: false }
+    }
+
+    fn fixed(text: &str, ink: Ink) -> Self {
+        Self::new(text, text, ink)
+    }
+
+    fn urgent(self) -> Self {
+        Self { is_urgent: true, ..self }
+    }
+}
+
+/// The columns of a text with an edge on each side.
+fn item_width(text: &str) -> u16 {
+    columns(text) + 2
+}
+
+/// `rows` are the placed rows, whose marks the legend explains.
+pub fn status_line(picture: &Picture<'_>, rows: &Placed, theme: &Theme, area: Rect) -> Placed {
+    let mut placed = Placed::new(area);
+    let mut x = area.x + 1;
+    if let Some(clock) = picture.clock {
+        x = place_clock(clock, (x, area.y), &mut placed);
+    }
+    let items = items(picture, theme);
+    let texts = chosen_texts(&items, area.right().saturating_sub(x));
+    for (item, text) in items.iter().zip(&texts) {
+        let Some(text) = text else { continue };
+        if matches!(item.ink, Ink::Grey | Ink::Alarm) {
+            placed.add_badge((x, area.y), item_width(text), item.ink);
+        }
+        x = placed.put((x + 1, area.y), *text, item.ink, Part::Notice) + 1;
+    }
+    let omitted = texts.iter().filter(|text| text.is_none()).count();
+    if omitted > 0 {
+        x = placed.put((x + 1, area.y), format!("+{omitted}"), Ink::Label, Part::Notice);
+    }
+    let rest = Rect { x, width: area.right().saturating_sub(x), ..area };
+    placed.labels.extend(legend(picture, rows, theme, rest).labels);
+    placed
+}
+
+fn place_clock(clock: Clock, (x, y): (u16, u16), placed: &mut Placed) -> u16 {
+    let (pace, ink) = match clock.pace {
+        Pace::Paused => ("PAUSED".to_owned(), Ink::Strong),
+        Pace::Running(speed) => (format!("RUN {speed}"), Ink::Label),
+        Pace::Slowed => ("SLOW".to_owned(), Ink::Label),
+    };
+    let tick = format!("{}tick {}", if clock.is_mid_tick { "in " } else { "" }, clock.tick);
+    let x = placed.put((x, y), format!("{pace:PACE_WIDTH$} "), ink, Part::Clock);
+    placed.put((x, y), format!("{tick:TICK_WIDTH$} "), Ink::Text, Part::Clock)
+}
+
+/// The wording of each item, or `None` if it does not fit. All get their short one before any gets its long one.
+fn chosen_texts(items: &[Item], room: u16) -> Vec<Option<&str>> {
+    let short_widths = items.iter().map(|item| usize::from(item_width(&item.texts[1])));
+    let overflows = cells(short_widths.sum::<usize>()) > room;
+    let mut room = room.saturating_sub(if overflows { OVERFLOW_WIDTH } else { 0 });
+    let mut order: Vec<_> = (0..items.len()).collect();
+    order.sort_by_key(|position| (items[*position].ink != Ink::Alarm, !items[*position].is_urgent));
+    let mut texts = vec![None; items.len()];
+    for length in [1, 0] {
+        for &position in &order {
+            let text = items[position].texts[length].as_str();
+            let available = room + texts[position].map_or(0, item_width);
+            if item_width(text) <= available {
+                room = available - item_width(text);
+                texts[position] = Some(text);
+            }
+        }
+    }
+    texts
+}
+
+fn items(picture: &Picture<'_>, theme: &Theme) -> Vec<Item> {
+    let sides = &picture.network.sides;
+    let mut items = Vec::new();
+    if sides.len() > 1 {
+        let names: Vec<_> = sides.iter().map(|side| short_names(*side)).collect();
+        let names = names.join(&format!(" {} ", theme.signs.split));
+        items.push(Item::new(format!("split {names}"), "split", Ink::Alert));
+    }
+    let is_rule = |notice: &Notice| matches!(notice, Notice::RuleOff(_));
+    for notices in picture.notices.chunk_by(|one, other| is_rule(one) && is_rule(other)) {
+        items.extend(item(picture, notices[0], notices.len()));
+    }
+    items
+}
+
+/// `repeats` is how many notices of this kind the item stands for.
+fn item(picture: &Picture<'_>, notice: Notice, repeats: usize) -> Option<Item> {
+    Some(match notice {
+        Notice::Live => Item::fixed("LIVE", Ink::Grey).urgent(),
+        Notice::InPast => Item::fixed("IN PAST", Ink::Grey).urgent(),
+        Notice::OldVersion => Item::fixed("OLD VERSION", Ink::Grey).urgent(),
+        Notice::Simulated(tick) => {
+            Item::new(format!("SIMULATED from tick {tick}"), "SIMULATED", Ink::Grey).urgent()
+        }
+        Notice::Backlog(count) => Item::fixed(&format!("{count} to come"), Ink::Text),
+        Notice::NoRecord { server, seconds } => {
+            let short = format!("no record of {server}");
+            Item::new(format!("{short} for {}", duration_text(seconds)), short, Ink::Warning)
+        }
+        Notice::Silent { servers, seconds } => {
+            let short = format!("{} silent", short_names(servers));
+            Item::new(format!("{short} for {}", duration_text(seconds)), short, Ink::Warning)
+        }
+        Notice::RuleOff(rule) => {
+            let short = format!("{} off", count(repeats as u64, "rule", "rules"));
+            let long = if repeats == 1 { format!("{rule} off") } else { short.clone() };
+            Item::new(long, short, Ink::Warning).urgent()
+        }
+        Notice::Violation(invariant) => {
+            Item::new(format!("VIOLATED {invariant}"), "VIOLATED", Ink::Alarm).urgent()
+        }
+        Notice::NoQuorum => Item::fixed("NO QUORUM", Ink::Alert),
+        Notice::Chaos => Item::fixed("chaos", Ink::Warning),
+        Notice::Latency => Item::fixed("latency", Ink::Warning),
+        Notice::FaultyLinks => return faulty_links(&picture.network),
+        Notice::WhatIf => Item::fixed("what if", Ink::Text),
+        Notice::Pipelined => Item::fixed("pipelined", Ink::Label),
+        Notice::Textbook => Item::fixed("Figure 2", Ink::Label),
+        Notice::RolePlay { server, right, answered } => {
+            let short = format!("you are {server}");
+            let long = match answered {
+                0 => short.clone(),
+                _ => format!("{short}: {right} of {answered} right"),
+            };
+            Item::new(long, short, Ink::Strong).urgent()
+        }
+    })
+}
+
+/// The faults that a split does not account for: `cut s2-s4`, `hold s1->s3`.
+fn faulty_links(network: &Network) -> Option<Item> {
+    let mut links: Vec<(LinkFault, String)> = Vec::new();
+    for wire in network.wires.iter().filter(|wire| !network.separates(wire.from, wire.to)) {
+        let Some(fault) = wire.fault else { continue };
+        if network.fault(wire.to, wire.from) != Some(fault) {
+            links.push((fault, format!("{}->{}", wire.from, wire.to)));
+        } else if wire.from < wire.to {
+            links.push((fault, format!("{}-{}", wire.from, wire.to)));
+        }
+    }
+    let short = count(links.len() as u64, "faulty link", "faulty links");
+    let named = links.iter().map(|(fault, link)| format!("{} {link}", fault.verb()));
+    let long = match links.len() {
+        0 => return None,
+        1..=LINKS_NAMED_MAX => named.collect::<Vec<_>>().join(", "),
+        _ => short.clone(),
+    };
+    let short = if columns(&long) < columns(&short) { long.clone() } else { short };
+    Some(Item::new(long, short, Ink::Warning))
+}

@@ -1,0 +1,232 @@
+//! Places the network beside the rows: a trunk for each side, a branch for each running server, and what travels on it.
+//!
+//! A *speaker* is a server that sends requests. A message is drawn on the branch of the end that is not a speaker. If both
+//! or neither are, it is on the branch of the server that is asked.
+
+use super::Context;
+use super::measures::width;
+use super::messages::{self, WireMessage};
+use super::seating::Seat;
+use crate::raft::ids::NodeId;
+use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::picture::placed::{Ink, Part, Placed};
+use crate::tui::toolkit::picture::{LinkFault, Row, Wire};
+use ratatui::layout::Rect;
+use std::ops::Range;
+
+const SPLIT_WORDS: &str = " network split ";
+/// With this many cells to spare, a label has a space on each side, and can still slide.
+const PADDED_LABEL_ROOM: u16 = 4;
+
+pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
+    let Context { seating, measures, .. } = context;
+    let dashed = context.drawing.theme.signs.dashed;
+    let right = placed.area.right().saturating_sub(1);
+    let splits = seating.splits.iter().map(|y| (measures.trunk, *y));
+    for (x, y) in
+        splits.chain(seating.isolation_lines.iter().map(|y| (measures.branch.start + 1, *y)))
+    {
+        let area = Rect { x, y, width: right.saturating_sub(x), height: 1 };
+        placed.add_line(area, dashed, Ink::Alert, Part::Split);
+    }
+    let mut traffic = messages::in_order(context.picture);
+    for group in seating.seats.chunk_by(|above, below| above.group == below.group) {
+        let joined: Vec<_> = group.iter().filter(|it| !it.is_alone && !it.row.is_down()).collect();
+        let rows = joined.iter().map(|seat| seat.row);
+        let speakers: Vec<_> = rows.filter(|row| row.is_speaker()).collect();
+        place_trunk(context, &joined, &speakers, placed);
+        for seat in group {
+            let own: Vec<_> =
+                traffic.extract_if(.., |it| is_on_branch(context, it, seat)).collect();
+            let free = place_branch(context, seat, &speakers, placed);
+            place_messages(context, seat, &speakers, &own, free, placed);
+        }
+    }
+}
+
+/// Writes what a split line is, unless a remark lies there.
+pub(super) fn name_splits(context: &Context<'_>, placed: &mut Placed) {
+    for y in &context.seating.splits {
+        let position = (context.measures.plate.start, *y);
+        if placed.is_free(position, columns(SPLIT_WORDS)) {
+            placed.put(position, SPLIT_WORDS, Ink::Alert, Part::Split);
+        }
+    }
+}
+
+fn wire_ink(speaker: &Row<'_>) -> Ink {
+    Ink::Wire(speaker.term.unwrap_or_default())
+}
+
+fn trunk_ink(speakers: &[&Row<'_>]) -> Ink {
+    match speakers {
+        [] => Ink::Rule,
+        [speaker] => wire_ink(speaker),
+        _ => Ink::Faint,
+    }
+}
+
+fn place_trunk(
+    context: &Context<'_>,
+    joined: &[&Seat<'_>],
+    speakers: &[&Row<'_>],
+    placed: &mut Placed,
+) {
+    let [first, .., last] = joined else { return };
+    let signs = context.drawing.theme.signs;
+    let (x, ink) = (context.measures.trunk, trunk_ink(speakers));
+    let area = Rect { x, y: first.y, width: 1, height: last.y - first.y };
+    placed.add_line(area, signs.upright, ink, Part::Trunk);
+    let [top, middle, bottom] = signs.trunk;
+    for seat in joined {
+        let symbol = match seat.y {
+            y if y == first.y => top,
+            y if y == last.y => bottom,
+            _ => middle,
+        };
+        placed.add_line(Rect { y: seat.y, height: 1, ..area }, symbol, ink, Part::Trunk);
+    }
+}
+
+/// Places a branch and its fault. Returns the cells that are left for messages.
+fn place_branch(
+    context: &Context<'_>,
+    seat: &Seat<'_>,
+    speakers: &[&Row<'_>],
+    placed: &mut Placed,
+) -> Range<u16> {
+    let (branch, row) = (&context.measures.branch, seat.row);
+    if row.is_down() {
+        return branch.clone();
+    }
+    let signs = context.drawing.theme.signs;
+    let (symbol, ink) = match branch_ink(context, seat, speakers) {
+        Some(ink) => (signs.rules[0], ink),
+        None => (signs.dashed, Ink::Rule),
+    };
+    let area = Rect { x: branch.start, y: seat.y, width: width(branch), height: 1 };
+    placed.add_line(area, symbol, ink, Part::Branch(row.server));
+    let Some((text, ink)) = fault(context, seat, speakers) else { return branch.clone() };
+    placed.put_within((area.x, area.y), area.width, text, ink, Part::Fault(row.server))..branch.end
+}
+
+/// `None` if the branch is dashed, because its server is known to back no speaker that it can reach.
+fn branch_ink(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Option<Ink> {
+    let row = seat.row;
+    if row.is_speaker() {
+        return Some(wire_ink(row));
+    }
+    let Some(backed) = row.follows.or(row.open_vote.map(|vote| vote.candidate)) else {
+        return (!row.is_leaderless && !seat.is_alone).then_some(Ink::Rule);
+    };
+    let Some(speaker) = context.picture.row(backed) else { return Some(Ink::Rule) };
+    let network = &context.picture.network;
+    let is_cut =
+        |from, to| matches!(network.fault(from, to), Some(LinkFault::Cut | LinkFault::Lose));
+    let is_reached = !seat.is_alone
+        && speaker.term == row.term
+        && speakers.iter().any(|it| it.server == backed)
+        && !(is_cut(backed, row.server) && is_cut(row.server, backed));
+    is_reached.then(|| wire_ink(speaker))
+}
+
+/// The mark for the faults of the links between a server and the speakers of its side.
+fn fault(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Option<(String, Ink)> {
+    let signs = context.drawing.theme.signs;
+    if seat.is_alone {
+        return Some((signs.lost.to_string(), Ink::Alert));
+    }
+    let (network, server) = (&context.picture.network, seat.row.server);
+    // A link between two speakers is drawn on the branch of the later one.
+    let others = speakers.iter().filter(|it| !seat.row.is_speaker() || it.server < server);
+    let faults =
+        others.map(|it| (network.fault(it.server, server), network.fault(server, it.server)));
+    let faults: Vec<_> = faults.collect();
+    let [leaves, arrives] = signs.arrowheads;
+    let mark = |sign: char, ink: Ink, is_meant: fn(LinkFault) -> bool| {
+        let has_incoming = faults.iter().any(|(incoming, _)| incoming.is_some_and(is_meant));
+        let has_outgoing = faults.iter().any(|(_, outgoing)| outgoing.is_some_and(is_meant));
+        match (has_incoming, has_outgoing) {
+            (true, true) => Some((sign.to_string(), ink)),
+            (true, false) => Some((format!("{sign}{arrives}"), ink)),
+            (false, true) => Some((format!("{leaves}{sign}"), ink)),
+            (false, false) => None,
+        }
+    };
+    mark(signs.lost, Ink::Alert, |fault| fault != LinkFault::Hold)
+        .or_else(|| mark(signs.held, Ink::Warning, |fault| fault == LinkFault::Hold))
+}
+
+fn is_on_branch(context: &Context<'_>, item: &WireMessage<'_>, seat: &Seat<'_>) -> bool {
+    let Wire { from, to, .. } = *item.wire;
+    let (asker, asked) = if item.is_reply() { (to, from) } else { (from, to) };
+    let is_speaker = |server: NodeId| context.picture.row(server).map(Row::is_speaker);
+    let server = match (is_speaker(asker), is_speaker(asked)) {
+        (Some(false), Some(true)) | (Some(_), None) => asker,
+        _ => asked,
+    };
+    server == seat.row.server
+}
+
+/// Every message is an arrowhead, unless it would touch a more important one. The first of `traffic` also has its label.
+fn place_messages(
+    context: &Context<'_>,
+    seat: &Seat<'_>,
+    speakers: &[&Row<'_>],
+    traffic: &[WireMessage<'_>],
+    free: Range<u16>,
+    placed: &mut Placed,
+) {
+    let room = free.end.saturating_sub(free.start);
+    let signs = context.drawing.theme.signs;
+    let mut taken: Vec<Range<u16>> = Vec::new();
+    for item in traffic {
+        let is_leaving = item.wire.from == seat.row.server;
+        let [leaves, arrives] = signs.arrowheads;
+        let arrowhead = if is_leaving { leaves } else { arrives };
+        let head = if item.is_lost() { signs.lost } else { arrowhead };
+        let labels = taken.is_empty().then(|| labels(context, item, head, is_leaving, speakers));
+        let text = match labels.into_iter().flatten().find(|text| columns(text) <= room) {
+            Some(text) if columns(&text) + PADDED_LABEL_ROOM <= room => format!(" {text} "),
+            Some(text) => text,
+            None => head.to_string(),
+        };
+        let Some(travel_width) = room.checked_sub(columns(&text)) else { return };
+        let travelled = messages::part_of(travel_width, (context.drawing.progress)(item.message));
+        let x = free.start + if is_leaving { travel_width - travelled } else { travelled };
+        let end = x + columns(&text);
+        if taken.iter().all(|other| end < other.start || other.end < x) {
+            placed.put((x, seat.y), text, item.ink(), Part::Message(item.message.number));
+            taken.push(x..end);
+        }
+    }
+}
+
+/// The wordings of a label with its head. They name the other end, unless that is the side's only speaker.
+fn labels(
+    context: &Context<'_>,
+    item: &WireMessage<'_>,
+    head: char,
+    is_leaving: bool,
+    speakers: &[&Row<'_>],
+) -> Vec<String> {
+    let words = item.words(context.picture);
+    let other = if is_leaving { item.wire.to } else { item.wire.from };
+    let name = context.picture.name(other);
+    let named = words.iter().flat_map(|word| {
+        if is_leaving {
+            [format!("{head} {word} to {name}"), format!("{name} {head} {word}")]
+        } else {
+            [format!("{word} from {name} {head}"), format!("{name}: {word} {head}")]
+        }
+    });
+    let bare = words
+        .iter()
+        .map(|word| if is_leaving { format!("{head} {word}") } else { format!("{word} {head}") });
+    match speakers {
+        [speaker] if speaker.server == other => bare.collect(),
+        // A label without a name would be taken for that speaker's.
+        [_] => named.collect(),
+        _ => named.chain(bare).collect(),
+    }
+}

@@ -1,0 +1,193 @@
+//! An example for each choice of the placement that a property cannot judge.
+
+use super::sketch::Sketch;
+use super::{SPLIT, WRITTEN, after};
+use crate::support::window::TestWindow;
+use granary::ids::{Index, NodeId, Term};
+use granary::tui::toolkit::picture::placed::{Highlight, Ink, Part, Placed};
+use granary::tui::toolkit::theme::Theme;
+
+fn sketch(window: &mut TestWindow, size: (u16, u16)) -> Sketch<'_> {
+    window.layout();
+    Sketch::of(&window.app.view(), size, &Theme::default())
+}
+
+fn text_of(placed: &Placed, is_wanted: impl Fn(Part) -> bool) -> String {
+    let labels = placed.labels.iter().filter(|label| is_wanted(label.part));
+    labels.map(|label| label.text.as_str()).collect()
+}
+
+fn remarks(sketch: &Sketch<'_>, server: u64) -> String {
+    text_of(&sketch.rows, |part| part == Part::Remark(NodeId(server)))
+}
+
+fn commands(sketch: &Sketch<'_>, server: u64) -> Vec<String> {
+    let entries = sketch.rows.entries.iter().filter(|entry| entry.server == NodeId(server));
+    entries.map(|entry| entry.text.clone()).collect()
+}
+
+/// The labels of the messages on a server's line.
+fn messages(sketch: &Sketch<'_>, server: u64) -> String {
+    let mut labels = sketch.rows.labels.iter();
+    let name = labels.find(|label| label.part == Part::Name(NodeId(server))).expect("it has a row");
+    let labels = sketch.rows.labels.iter().filter(|label| label.area.y == name.area.y);
+    labels.filter(|it| matches!(it.part, Part::Message(_))).map(|it| it.text.as_str()).collect()
+}
+
+#[test]
+fn three_commands_fit_into_80_columns_after_the_term_of_a_no_op() {
+    let mut window = after(5, &[WRITTEN, "submit owner=alice; tick 9"]);
+    assert_eq!(
+        commands(&sketch(&mut window, (80, 24)), 1),
+        ["", "fruit=plum", "city=Lisbon", "owner=alice"]
+    );
+}
+
+#[test]
+fn a_conflict_keeps_its_command_beside_the_newest_however_far_apart_they_are() {
+    let mut window =
+        after(5, &[WRITTEN, SPLIT, "load 1; tick 500; load off; submit last=word; tick 5"]);
+    let sketch = sketch(&mut window, (100, 30));
+    assert!(sketch.picture.last_index() > Index(400));
+    assert!(commands(&sketch, 1).contains(&"fruit=fig".to_owned()));
+    assert_eq!(commands(&sketch, 3).last().map(String::as_str), Some("last=word"));
+}
+
+#[test]
+fn in_a_long_log_the_newest_commands_matter_more_than_old_terms() {
+    let terms: Vec<_> = (1..=40).map(|term| format!("{term}x10")).collect();
+    let play = format!(
+        "cluster 3; preset all term=40 log=[{}]\nelect s1; settle; submit a=1; submit b=2; submit c=3; settle",
+        terms.join(" ")
+    );
+    let mut window = TestWindow::playing(&play);
+    window.press_until(".", |it| it.is_at_end_of_play());
+    let commands = commands(&sketch(&mut window, (80, 24)), 2);
+    assert!(commands.ends_with(&["a=1", "b=2", "c=3"].map(String::from)), "{commands:?}");
+}
+
+#[test]
+fn a_log_that_ends_before_the_first_column_says_where() {
+    let mut window = after(5, &[WRITTEN, "crash s1; load 1; tick 500"]);
+    assert_eq!(remarks(&sketch(&mut window, (80, 24)), 1), "has entries up to #3");
+}
+
+#[test]
+fn a_stale_leader_is_described_as_an_observer_sees_it() {
+    let mut window = after(5, &[WRITTEN, SPLIT]);
+    let remark = remarks(&sketch(&mut window, (80, 24)), 2);
+    assert!(
+        remark.contains("s2 does not know of term 2; knows of 2 copies of #4, needs 3"),
+        "{remark}"
+    );
+}
+
+#[test]
+fn no_number_of_copies_is_said_to_commit_an_entry_from_an_earlier_term() {
+    let mut window = after(3, &["elect s1; settle; crash s1; restart s1; elect s1; tick 2"]);
+    let remark = remarks(&sketch(&mut window, (120, 30)), 1);
+    assert!(remark.contains("copy of #1 from term 1") && !remark.contains("needs"), "{remark}");
+}
+
+#[test]
+fn a_message_names_its_other_end_unless_that_is_the_only_speaker() {
+    let one = messages(&sketch(&mut after(3, &["elect s1"]), (120, 30)), 2);
+    assert!(one.contains("vote?") && !one.contains("s1"), "{one}");
+    let two = messages(&sketch(&mut after(3, &["elect s1; elect s3"]), (120, 30)), 2);
+    assert!(two.contains("vote? from s1"), "{two}");
+    let none = messages(&sketch(&mut after(3, &["elect s1; crash s1"]), (120, 30)), 2);
+    assert!(none.contains("vote? from s1"), "{none}");
+}
+
+#[test]
+fn a_vote_gets_no_remark_while_its_branch_shows_it_unless_the_logs_are_empty() {
+    let voted = |lines: &[&str]| remarks(&sketch(&mut after(5, lines), (80, 24)), 3);
+    assert_eq!(voted(&["elect s1; tick"]), "voted for s1; the vote is on its way");
+    assert_eq!(voted(&[WRITTEN, "elect s1; tick"]), "");
+}
+
+#[test]
+fn a_branch_has_a_term_s_colour_only_once_its_server_is_in_that_term() {
+    let ink_of_s1 = |line| {
+        let mut window = after(5, &[WRITTEN, "crash s2; restart s2; elect s2", line]);
+        let rows = sketch(&mut window, (80, 24)).rows;
+        rows.lines.iter().find(|it| it.part == Part::Branch(NodeId(1))).map(|it| it.ink)
+    };
+    assert_eq!(ink_of_s1(""), Some(Ink::Rule));
+    assert_eq!(ink_of_s1("tick"), Some(Ink::Wire(Term(2))));
+}
+
+#[test]
+fn a_failed_check_marks_both_entries_and_gives_the_terms() {
+    let mut window = after(5, &[WRITTEN, SPLIT, "elect s5; tick 4; heal; tick 3"]);
+    let sketch = sketch(window.keys("n n"), (80, 24));
+    let highlighted = sketch
+        .rows
+        .entries
+        .iter()
+        .filter_map(|entry| Some((entry.server.0, entry.indexes.start().0, entry.highlight?)));
+    assert_eq!(
+        highlighted.collect::<Vec<_>>(),
+        [(1, 4, Highlight::Rejected), (5, 4, Highlight::Subject)]
+    );
+    assert!(remarks(&sketch, 1).contains("has term 1 at #4, not 2"));
+    assert!(remarks(&sketch, 5).contains("s5's nextIndex for s1 is 5"));
+}
+
+#[test]
+fn a_deletion_is_grey_and_gives_its_cause() {
+    let mut window = after(5, &[WRITTEN, SPLIT, "heal; tick 9"]);
+    let sketch = sketch(&mut window, (80, 24));
+    let remark = remarks(&sketch, 1);
+    assert!(remark.contains("deleted fruit=fig (#4): term 1, not 2"), "{remark}");
+    assert!(sketch.rows.labels.iter().all(|label| label.ink != Ink::Alert));
+}
+
+#[test]
+fn a_store_of_80x24_has_six_keys_for_both_sides_of_a_split() {
+    let keys =
+        ["owner", "day", "colour", "animal"].map(|key| format!("submit {key}=something; tick 3"));
+    let mut window = after(5, &[WRITTEN, &keys.join("; "), SPLIT]);
+    let sketch = sketch(&mut window, (80, 24));
+    assert_eq!(text_of(&sketch.store, |part| part == Part::Heading), "s1,2s3-5");
+    assert_eq!(text_of(&sketch.store, |part| part == Part::Key(0)), "fruitplumpear");
+    assert_eq!((sketch.picture.stores.keys.len(), sketch.omitted), (6, None));
+}
+
+#[test]
+fn each_server_has_its_own_column_while_the_texts_are_short() {
+    let headings = |line| {
+        let mut window = after(5, &["tick 20", line, "tick 9"]);
+        text_of(&sketch(&mut window, (80, 24)).store, |part| part == Part::Heading)
+    };
+    assert_eq!(headings("submit x=5"), "s1s2s3s4s5");
+    assert_eq!(headings("submit city=Lisbon"), "all 5");
+}
+
+#[test]
+fn the_narrowest_client_line_has_an_answer_and_wider_ones_also_count_the_rest() {
+    let mut window = after(5, &[WRITTEN, SPLIT]);
+    let mut line = |size| text_of(&sketch(&mut window, size).client, |_| true);
+    assert_eq!(line((40, 12)), "clientfruit=pear at s4ok");
+    assert_eq!(line((50, 12)), "clientfruit=pear at s4ok+1 waiting");
+    assert_eq!(line((80, 24)), "clientfruit=fig at s2stuck: s2 is stalefruit=pear at s4ok");
+}
+
+#[test]
+fn a_violation_keeps_its_place_in_the_narrowest_top_line() {
+    let mut window = TestWindow::shipped("rules/candidate-up-to-date");
+    window.press_until(".", |it| it.is_at_end_of_play()).line("partition s1 | s2 s3");
+    let sketch = sketch(&mut window, (40, 12));
+    let notices = text_of(&sketch.status, |part| part == Part::Notice);
+    assert!(notices.contains("VIOLATED") && notices.contains('+'), "{notices}");
+}
+
+#[test]
+fn a_link_between_followers_has_its_fault_on_the_ring_and_in_the_top_line() {
+    let mut window = after(5, &[WRITTEN, "cut s1 s4"]);
+    let sketch = sketch(&mut window, (120, 40));
+    let is_fault = |part| matches!(part, Part::Fault(_));
+    assert_eq!(text_of(&sketch.rows, is_fault), "");
+    assert!(text_of(sketch.ring.as_ref().expect("it fits"), is_fault).contains("cut"));
+    assert!(text_of(&sketch.status, |part| part == Part::Notice).contains("cut s1-s4"));
+}
