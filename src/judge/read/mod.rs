@@ -49,7 +49,7 @@ const UNCLEAR_MAX: usize = 8;
 /// How deep a trace's object may be nested in a logger's own JSON.
 const NESTING_MAX: usize = 3;
 const NAME_CHARS_MAX: usize = 60;
-const LABEL_CHARS_MAX: usize = 16;
+const LABEL_CHARS_MAX: usize = 32;
 
 /// The result of scanning a text: `Torn` if it contains a fragment of a trace line that is not complete JSON.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -365,9 +365,13 @@ impl TraceReader {
     fn command_digest(&mut self, command: &Json<'_>) -> ValueHash {
         let digest = command.digest();
         if let Some(labels) = &mut self.labels {
-            labels
-                .entry(digest)
-                .or_insert_with(|| command.label().chars().take(LABEL_CHARS_MAX).collect());
+            labels.entry(digest).or_insert_with(|| {
+                let label = command.label();
+                match label.char_indices().nth(LABEL_CHARS_MAX) {
+                    Some((end, _)) => format!("{}...", &label[..end]),
+                    None => label,
+                }
+            });
         }
         digest
     }

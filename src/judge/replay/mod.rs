@@ -6,7 +6,7 @@ mod recorder;
 use super::facts::logs::Position;
 use super::facts::sent_messages::{TracedReply, TracedRequest};
 use super::read::merge::Merge;
-use super::record::{Index, NameId, Term, TraceLine};
+use super::record::{Index, Term, TraceLine};
 use super::report::TraceOutcome;
 use super::{FieldSpelling, Judge, TraceJudgement};
 use recorder::StepRecorder;
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::io::BufRead;
 
 pub use super::facts::sent_messages::SentContent;
-pub use super::record::RequestKind;
+pub use super::record::{NameId, RequestKind};
 
 /// A server's role, as inferred from its latest messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -206,14 +206,25 @@ impl TraceReplay {
         self.judge.facts.numbering.written(index)
     }
 
+    /// The highest index, from 1, that a leader has announced as committed after `steps_done` steps.
+    pub fn committed(&self, steps_done: usize) -> Index {
+        self.last_committed(steps_done).index
+    }
+
+    fn last_committed(&self, steps_done: usize) -> Position {
+        steps_done.checked_sub(1).map_or(Position::EMPTY, |last| self.steps[last].committed)
+    }
+
+    /// Converts the index of an `apply` line to one that counts from 1.
+    pub fn applied_index(&self, index: Index) -> Index {
+        self.judge.facts.numbering.applied(index)
+    }
+
     /// The cell at an index, from 1, of a server's log after `steps_done` steps.
     pub fn cell(&self, state: &ProvedState, index: Index, steps_done: usize) -> LogCell<'_> {
         let logs = &self.judge.facts.logs;
         if index <= state.floor.index {
-            let committed = match steps_done.checked_sub(1) {
-                Some(last) => self.steps[last].committed,
-                None => Position::EMPTY,
-            };
+            let committed = self.last_committed(steps_done);
             let Some(entry) = logs.entry(state.floor, index) else { return LogCell::Unclear };
             let certainty = if logs.surely_holds(committed, entry) {
                 Certainty::Committed

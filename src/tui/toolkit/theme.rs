@@ -237,11 +237,6 @@ impl Theme {
         if self.is_ascii() { ['>', '<'] } else { ['»', '«'] }
     }
 
-    /// The symbol that ends the ruler of committed entries.
-    pub(crate) fn ruler_end_sign(&self) -> char {
-        if self.is_ascii() { '|' } else { '┓' }
-    }
-
     /// The mark of an entry that its server knows to be committed.
     pub(crate) fn committed_sign(&self) -> char {
         if self.is_ascii() { '*' } else { self.signs.yes }
@@ -257,7 +252,6 @@ impl Theme {
             '◂' => self.lags_sign(),
             '»' => open,
             '«' => close,
-            '┓' => self.ruler_end_sign(),
             '━' => self.signs.rules[1],
             '▶' | '▷' if self.is_ascii() => '>',
             _ => match unicode_signs.iter().position(|sign| *sign == character) {

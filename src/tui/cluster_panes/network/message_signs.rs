@@ -178,18 +178,9 @@ impl MessageSign {
         Self { look: SignLook::Selected, ..Self::with_word(view, flight) }
     }
 
-    /// A request from this term. Its label is `word`, or `letter` if that does not fit.
-    pub(crate) fn request(word: &str, letter: char, term: Term) -> Self {
-        Self::with(Content::fixed(word, &letter.to_string(), letter), SignLook::Chip(term))
-    }
-
-    pub(crate) fn reply(is_yes: bool, term: Term) -> Self {
+    fn reply(is_yes: bool, term: Term) -> Self {
         let look = if is_yes { SignLook::Chip(term) } else { SignLook::Refusal };
         Self::with(Content::reply(is_yes), look)
-    }
-
-    pub(crate) fn dot(symbol: char) -> Self {
-        Self::with(Content::symbol(symbol), SignLook::Dot)
     }
 
     pub(super) fn lost(theme: &Theme) -> Self {

@@ -21,10 +21,9 @@ pub(super) enum Command {
     RunOrPause,
     Faster,
     Slower,
-    ScrollLogsLeft,
-    ScrollLogsRight,
-    /// Chooses which pane is shown when not all fit.
-    NextPriority,
+    PreviousIndex,
+    NextIndex,
+    NextDiagram,
     NextTheme,
     OpenOverlay(OverlayKind),
     ScrollOverlay(OverlayScroll),
@@ -100,13 +99,13 @@ static BINDINGS: &[Binding] = &[
         .footer(7, "space", "run"),
     row(&[(&[Char('+'), Char('=')], Command::Faster), (&[Char('-')], Command::Slower)])
         .help("+ -", "raise or lower their speed"),
-    row(&[
-        (&[Left, Char('h')], Command::ScrollLogsLeft),
-        (&[Right, Char('l')], Command::ScrollLogsRight),
-    ])
-    .help("Left Right", "scroll the logs"),
-    row(&[(&[Char('v')], Command::NextPriority)])
-        .help("v", "show Network, Time or more of the report, where not all of them fit"),
+    row(&[(&[Left, Char('h')], Command::PreviousIndex), (&[Right, Char('l')], Command::NextIndex)])
+        .help("Left Right", "move along the logs, to see earlier or later commands")
+        .footer(9, "Left Right", "logs"),
+    row(&[(&[Char('v')], Command::NextDiagram)]).help(
+        "v",
+        "show or hide the ring, and Time where there is no room for it below the servers",
+    ),
     row(&[(&[Enter], Command::OpenOverlay(OverlayKind::Details))])
         .help("Enter", "show the whole report and the whole line")
         .footer(4, "Enter", "details"),

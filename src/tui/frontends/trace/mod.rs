@@ -1,26 +1,26 @@
 //! The trace window, which steps through a trace recorded by another Raft implementation.
 //!
 //! Such a run can only be looked at, and little is known of its servers. So there is no simulated cluster behind this
-//! window: one would show timers, disks and reasons that the traced program may not have. The window shares the pen, the
-//! theme and the ring with the main window, and draws a [`TraceReplay`]. This file has the state and the commands; read
-//! `keys` and `draw` next.
+//! window: one would show timers, disks and reasons that the traced program may not have. It builds a `picture` of each
+//! moment of a [`TraceReplay`] instead. This file has the state and the commands; read `keys` and `draw` next.
 
 mod draw;
 mod keys;
-mod logs;
-mod network;
-mod ruler;
+mod layout;
+mod picture;
 mod texts;
 mod time;
 
-use crate::judge::replay::{TraceReplay, TraceStep};
+use crate::judge::replay::{ProvedState, TraceReplay, TraceStep};
 use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
+use crate::raft::ids::Index;
 use crate::tui::state::preferences::Preferences;
 use crate::tui::toolkit::input::{Input, Key, KeyCode, script};
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::print;
 use keys::{Command, Mode, OverlayScroll};
+use layout::Panes;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
@@ -52,13 +52,12 @@ enum OverlayKind {
     Details,
 }
 
-/// The pane that gets the space if not all fit. The `v` key changes it.
+/// What the `v` key shows beside the report.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Priority {
-    /// The report takes the room of other panes if it needs it.
-    Report,
-    Network,
+enum Diagram {
+    Ring,
     Time,
+    Neither,
 }
 
 #[derive(Debug)]
@@ -72,9 +71,10 @@ pub struct TraceWindow {
     is_running: bool,
     /// An index into [`SPEEDS`].
     speed_index: usize,
-    /// Columns by which the logs are scrolled away from the current step's entries.
-    log_scroll: i64,
-    priority: Priority,
+    /// The index that the user has moved to since the last step.
+    chosen_index: Option<Index>,
+    /// `None` until the user has chosen one.
+    diagram: Option<Diagram>,
     overlay: Option<Overlay>,
     /// The digits of a line to go to, while they are typed.
     line_input: Option<String>,
@@ -101,8 +101,8 @@ impl TraceWindow {
             files,
             is_running: false,
             speed_index: SPEED_DEFAULT,
-            log_scroll: 0,
-            priority: Priority::Report,
+            chosen_index: None,
+            diagram: None,
             overlay: None,
             line_input: None,
             status: None,
@@ -112,7 +112,7 @@ impl TraceWindow {
     /// Goes to the moment after this many steps.
     pub fn go_to(&mut self, moment: usize) {
         self.steps_done = moment.min(self.replay.steps.len());
-        self.log_scroll = 0;
+        self.chosen_index = None;
     }
 
     /// Goes to the moment before a line of the current step's file.
@@ -152,7 +152,7 @@ impl TraceWindow {
 
     /// Handles an input. `area` is the whole screen.
     pub fn update(&mut self, input: &Input, area: Rect) -> TraceLoopRequest {
-        let is_too_small = draw::is_too_small(self, area);
+        let is_too_small = layout::is_too_small(self, area);
         match *input {
             // The user cannot see what an input would do, so only the requests to the loop work.
             Input::Key(key) if is_too_small => {
@@ -171,7 +171,7 @@ impl TraceWindow {
             }
             Input::Click { column, row } if self.overlay.is_none() => {
                 if let Some(moment) =
-                    draw::Panes::of(self, area).moment_at(self, Position::new(column, row))
+                    Panes::of(self, area).moment_at(self, Position::new(column, row))
                 {
                     self.pause_at(moment);
                 }
@@ -214,7 +214,7 @@ impl TraceWindow {
         if self.overlay.is_some() {
             return None;
         }
-        let list = draw::Panes::of(self, frame.area).steps;
+        let list = Panes::of(self, frame.area).steps;
         self.preferences.theme.selection_markers(frame, list).find(|marker| marker.x == list.x)
     }
 
@@ -245,9 +245,9 @@ impl TraceWindow {
             Command::RunOrPause => self.is_running = !self.is_running,
             Command::Faster => self.speed_index = (self.speed_index + 1).min(SPEEDS.len() - 1),
             Command::Slower => self.speed_index = self.speed_index.saturating_sub(1),
-            Command::ScrollLogsLeft => self.log_scroll = logs::scroll_after(self, -1, area.width),
-            Command::ScrollLogsRight => self.log_scroll = logs::scroll_after(self, 1, area.width),
-            Command::NextPriority => self.priority = draw::Panes::of(self, area).next_priority(),
+            Command::PreviousIndex => self.move_in_logs(Index::prev),
+            Command::NextIndex => self.move_in_logs(Index::next),
+            Command::NextDiagram => self.diagram = Some(Panes::of(self, area).next_diagram()),
             Command::NextTheme => {
                 self.preferences.next_theme();
             }
@@ -258,6 +258,15 @@ impl TraceWindow {
             Command::AskLoop(request) => return request,
         }
         TraceLoopRequest::Nothing
+    }
+
+    /// Chooses a neighbouring index, and stops at the ends of the logs.
+    fn move_in_logs(&mut self, neighbour: fn(Index) -> Index) {
+        let last = picture::last_index(self);
+        if last > Index::ZERO {
+            let start = picture::focus(self).unwrap_or(last);
+            self.chosen_index = Some(neighbour(start).clamp(Index::FIRST, last));
+        }
     }
 
     fn say_at_end(&mut self) {
@@ -381,6 +390,11 @@ impl TraceWindow {
         let headline = texts::headline(self);
         let Some(step) = self.last_step() else { return headline };
         format!("Line {}: {}. {headline}", self.line_label(step.line), self.replay.sentence(step))
+    }
+
+    /// What is proved about each server.
+    fn states(&self) -> impl Iterator<Item = ProvedState> {
+        self.replay.servers.iter().map(|server| self.replay.known(*server, self.steps_done))
     }
 
     fn last_step(&self) -> Option<&TraceStep> {

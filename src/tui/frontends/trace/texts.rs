@@ -1,19 +1,24 @@
 //! The texts of the trace window as rows: the judge's report, a line of the trace, and the help.
 
 use super::{OverlayKind, TraceWindow, keys};
+use crate::judge::replay::NameId;
 use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use crate::raft::text::visible;
+use crate::sim::explain::wording::names::cut_outside_numbers;
 use crate::tui::toolkit::glyphs::glyphs;
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::pen::{columns, fitting_len};
+use crate::tui::toolkit::picture::fit::NAME_WIDTH_MAX;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 const ABOUT: &str = "This window shows only what the lines so far prove. A server must have what it confirmed or sent as \
-    leader, until a leader without those entries reaches it. It may have whatever else has reached it: such an entry has no \
-    colour, and ? after its term. A ? alone is an entry that the trace does not name. The ruler spans what a leader has \
-    announced as committed, and a check mark means that this server has applied the entry. A trace shows no timers, disks, stores or cuts.";
+    leader, until a leader without those entries reaches it. It may have whatever else has reached it: such an entry is grey, \
+    and ends in ?. An entry shows its term and then its command, or ? if the trace does not name it. It is filled once a leader \
+    has announced it as committed, and joins the solid bar once this server has also applied it. The server of the current step \
+    has a grey band or a *. A leader is grey once another server is in a higher term. A message is on the row of its end that \
+    neither leads nor campaigns, or else on that of the server that is asked. A trace shows no timers, disks, stores or cuts.";
 
 /// Collects text that is wrapped to a width, with a margin of one column.
 struct Rows {
@@ -72,8 +77,44 @@ pub(super) fn headline(window: &TraceWindow) -> String {
     }
 }
 
+/// A server's name for a column of names. A long one loses as much as it must of the start that all names share.
+pub(super) fn short_name(window: &TraceWindow, server: NameId) -> String {
+    let replay = &window.replay;
+    let name = replay.name(server);
+    let is_shared =
+        |start: &str| replay.servers.iter().all(|it| replay.name(*it).starts_with(start));
+    if columns(name) <= NAME_WIDTH_MAX {
+        return name.to_owned();
+    }
+    let starts = name.char_indices().map(|(offset, _)| offset);
+    let mut start = 0;
+    for offset in starts.take_while(|offset| is_shared(&name[..*offset])) {
+        start = offset;
+        if columns(&name[start..]) < NAME_WIDTH_MAX {
+            break;
+        }
+    }
+    let ellipsis = window.preferences.theme.signs.more;
+    if start == 0 { name.to_owned() } else { format!("{ellipsis}{}", &name[start..]) }
+}
+
+/// An entry's command in at most `width` columns.
+pub(super) fn command(text: &str, width: u16, theme: &Theme) -> String {
+    let text = visible(text);
+    if columns(&text) <= width {
+        return text.into_owned();
+    }
+    let start = cut_outside_numbers(&text, fitting_len(&text, width.saturating_sub(1)));
+    format!("{start}{}", theme.signs.more)
+}
+
+pub(super) fn short_report(window: &TraceWindow, width: u16) -> Vec<Line<'static>> {
+    let with_details = false;
+    report(window, width, with_details)
+}
+
 /// The judge's report.
-pub(super) fn report(window: &TraceWindow, width: u16, with_details: bool) -> Vec<Line<'static>> {
+fn report(window: &TraceWindow, width: u16, with_details: bool) -> Vec<Line<'static>> {
     let theme = &window.preferences.theme;
     let judgement = &window.replay.judgement;
     let mut rows = Rows { lines: Vec::new(), width };

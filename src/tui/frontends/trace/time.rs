@@ -1,8 +1,9 @@
 //! The trace window's Time pane: a lane for each server over all steps, with the current moment as a vertical line.
 
-use super::{TraceWindow, logs};
+use super::{TraceWindow, picture, texts};
 use crate::judge::replay::{ProvedState, SeenRole};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::picture::fit::NAME_WIDTH_MAX;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -10,7 +11,8 @@ use ratatui::style::Style;
 
 /// The column at which the lanes begin, and their width.
 fn lanes_start_and_width(window: &TraceWindow, area: Rect) -> (u16, usize) {
-    let lanes_start = logs::name_columns(window) + 2;
+    let names = window.replay.servers.iter().map(|server| columns(window.replay.name(*server)));
+    let lanes_start = names.max().unwrap_or(0).min(NAME_WIDTH_MAX) + 2;
     (lanes_start, usize::from(area.width.saturating_sub(lanes_start)).max(1))
 }
 
@@ -34,7 +36,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
         .unwrap_or(0);
     for (server, row) in replay.servers.iter().zip(0..) {
         let mut pen = Pen::on(buffer, area, row, theme);
-        pen.skip(1).left(replay.name(*server), lanes_start - 1, theme.text());
+        pen.skip(1).left(&texts::short_name(window, *server), lanes_start - 1, theme.text());
         let mut previous = replay.known(*server, 0);
         for column in 0..width {
             let state = replay.known(*server, column_moment(window, column, width));
@@ -61,7 +63,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 /// The symbol for one column of a lane: the role's sign where the role or term changes, and otherwise a line.
 fn lane_symbol(previous: &ProvedState, state: &ProvedState, theme: &Theme) -> (char, Style) {
     let signs = theme.signs;
-    let colour = theme.line(logs::term_for_colour(state.term));
+    let colour = theme.line(picture::term(state.term));
     let has_changed = previous.role != state.role || previous.term != state.term;
     let [leader_line, candidate_line, follower_line] = signs.lanes;
     match state.role {
