@@ -6,7 +6,7 @@
 //! source does not have. [`crate::tui::view_model::picture`] builds pictures, and makes those decisions. A picture borrows
 //! nothing but what users wrote, such as keys and values. That text is neither escaped nor shortened.
 //!
-//! To draw a picture, [`fit`] its parts into areas, and [`paint`] what is [`placed`] there.
+//! To draw a picture, [`fit`] its parts into areas, and [`paint()`] what is [`placed`] there.
 
 mod comparison;
 mod count;

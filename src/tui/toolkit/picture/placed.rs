@@ -86,7 +86,7 @@ pub enum Part {
     Key(usize),
 }
 
-/// What the look of a text means. [`super::paint`] chooses the colours.
+/// What the look of a text means. [`super::paint()`] chooses the colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ink {
     Text,

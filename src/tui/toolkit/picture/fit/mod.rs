@@ -1,7 +1,7 @@
 //! Places the parts of a [`Picture`] in areas of the screen. Only this module knows their sizes.
 //!
 //! Begin with [`rows`], which draws each server once: its wire, name, role, term, timer and log. The other parts are
-//! the [`status_line`], the [`client_line`], the [`store`] and the [`ring`].
+//! the [`status_line()`], the [`client_line()`], the [`store()`] and the [`ring()`].
 //!
 //! Where room is short, a text has shorter wordings, and the first that fits is used. Nothing searches for room.
 
