@@ -125,11 +125,11 @@ fn log(
             marks: TileMarks { is_committed, certainty, ..TileMarks::default() },
         })
     };
-    // The bar ends at the last entry that the server has applied and must have, and that a leader has announced as committed.
     // The line that proves a broken rule may apply another command than the entry's, so it does not count.
     let before_proof = window.verdict().map_or(usize::MAX, |it| replay.place_of(it.line));
     let applied =
         replay.known(server, window.steps_done.min(before_proof)).applied.min(state.applied);
+    // The bar ends at the last entry that the server has applied and must have, and that a leader has announced as committed.
     let bound = applied.map_or(0, |index| replay.applied_index(index)).min(state.must_have_index());
     let bound = index(bound.min(replay.committed(window.steps_done))).0;
     let candidates = (bound.saturating_sub(ENTRIES_MAX) + 1..=bound).rev();
@@ -237,7 +237,7 @@ fn summary(content: &SentContent) -> Option<(i64, Option<MessageSummary>)> {
     }
 }
 
-/// The index that the user has moved to, or else that which the next step or the last one is about.
+/// The index that the user has moved to. Otherwise, the index of the next step, or of the last one.
 pub(super) fn focus(window: &TraceWindow) -> Option<Index> {
     let next_step = window.replay.steps.get(window.steps_done);
     let mut steps = [next_step, window.last_step()].into_iter().flatten();

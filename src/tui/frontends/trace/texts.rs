@@ -14,11 +14,12 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 const ABOUT: &str = "This window shows only what the lines so far prove. A server must have what it confirmed or sent as \
-    leader, until a leader without those entries reaches it. It may have whatever else has reached it: such an entry is grey, \
-    and ends in ?. An entry shows its term and then its command, or ? if the trace does not name it. It is filled once a leader \
-    has announced it as committed, and joins the solid bar once this server has also applied it. The server of the current step \
-    has a grey band or a *. A leader is grey once another server is in a higher term. A message is on the row of its end that \
-    neither leads nor campaigns, or else on that of the server that is asked. A trace shows no timers, disks, stores or cuts.";
+    leader, until a leader without those entries reaches it. It may have whatever else has reached it: such an entry ends in ?. \
+    An entry shows its term and then its command, or ? if the trace does not name it. The line above the logs says how far a \
+    leader has announced commits. With colours, those entries are bright. The solid bar covers the ones that this server has \
+    also applied. The server of the current step has a grey band or a *. A leader loses its colour once another server is in a \
+    higher term. A message between a follower and a leader or candidate is on the follower's row. Any other is on the row of \
+    the server that is asked. A trace shows no timers, disks, stores or cuts.";
 
 /// Collects text that is wrapped to a width, with a margin of one column.
 struct Rows {
@@ -77,7 +78,7 @@ pub(super) fn headline(window: &TraceWindow) -> String {
     }
 }
 
-/// A server's name for a column of names. A long one loses as much as it must of the start that all names share.
+/// A server's name for a column of names. A long one is shortened at the start, as far as all names are equal there.
 pub(super) fn short_name(window: &TraceWindow, server: NameId) -> String {
     let replay = &window.replay;
     let name = replay.name(server);

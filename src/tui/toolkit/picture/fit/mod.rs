@@ -38,7 +38,7 @@ use measures::Measures;
 use ratatui::layout::Rect;
 use seating::Seating;
 
-/// A picture should list this many of the newest entries. Even the widest screen has no column for more.
+/// A picture should list this many of the newest entries. The logs of 200 columns have room for fewer.
 pub const ENTRIES_MAX: u64 = 64;
 
 /// A picture, and what its caller knows about drawing it.
