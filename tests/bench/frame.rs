@@ -132,7 +132,7 @@ fn redraw(window: &mut Window<Screen>) {
 /// Builds a picture, and places and paints its rows.
 fn draw_rows(app: &App, buffer: &mut Buffer) {
     let view = app.view();
-    let rows = view.place_rows(&view.picture(Scope::for_rows(0)), buffer.area);
+    let rows = view.place_rows(&view.picture(Scope::ROWS), buffer.area);
     buffer.reset();
     paint(&rows, &app.preferences.theme, buffer);
 }

@@ -1,13 +1,13 @@
 // Follows links, changes the address, and goes back. No run may be lost on the way. `student.js` lends the browser.
 const { writeFileSync } = require('fs');
-const { readClock, showsTick } = require('./look.js');
+const { readClock, serverCount, showsTick } = require('./look.js');
 
 async function changeAddresses({ url, folder, open, loadAgain, evaluate, press, drop, screen, until, sees }) {
   const type = async (...keys) => { for (const key of keys) await press(key); };
   const goTo = hash => evaluate(`void (location.hash = ${JSON.stringify(hash)})`);
   const seesOwnRun = what => until(what, async () => {
     const shown = await screen();
-    return showsTick(shown, 2) && shown.includes('DOWN');
+    return showsTick(shown, 2) && shown.includes('s4 down');
   });
 
   await open('about:blank');
@@ -48,7 +48,7 @@ async function changeAddresses({ url, folder, open, loadAgain, evaluate, press, 
   if (drop) {
     writeFileSync(`${folder}/dropped.play`, 'cluster 2');
     await drop(`${folder}/dropped.play`);
-    await sees('a dropped play opens', '2 of 2 connected');
+    await until('a dropped play opens', async () => serverCount(await screen()) === 2);
     await type('L', 'u');
     await seesOwnRun('the run is still open below it');
   }

@@ -2,7 +2,7 @@
 const { closeSync, existsSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeFileSync } = require('fs');
 const { createServer } = require('http');
 const { join } = require('path');
-const { showsTick } = require('./look.js');
+const { serverCount, showsTick } = require('./look.js');
 
 const line = object => JSON.stringify(object) + '\n';
 const starts = [1, 2, 3].map(node => line({ raft: 'start', node })).join('');
@@ -28,7 +28,7 @@ function healthy(entries) {
 const twoVotes = () => starts + vote(1, 2) + vote(3, 2);
 
 /** `drop` takes the paths of files or folders. `folder` is where the browser saves. */
-async function judgeTraces({ url, folder, open, evaluate, press, drop, until, sees }) {
+async function judgeTraces({ url, folder, open, evaluate, press, drop, screen, until, sees }) {
   function file(name, contents) {
     writeFileSync(join(folder, name), contents);
     return join(folder, name);
@@ -55,9 +55,9 @@ async function judgeTraces({ url, folder, open, evaluate, press, drop, until, se
   await drop(file('windows.log', Buffer.from('\ufeff' + twoVotes().replaceAll('\n', '\r\n'), 'utf16le')));
   await sees('a trace in UTF-16 opens', 'of windows.log');
   await drop(file('notes.txt', 'cluster 2; tick 7'));
-  await sees('a play still opens', '2 of 2 connected');
+  await until('a play still opens', async () => serverCount(await screen()) === 2);
   await drop(file('windows.play', Buffer.from('\ufeff# From PowerShell\r\ncluster 4\r\n', 'utf16le')));
-  await sees('a play in UTF-16 opens', '4 of 4 connected');
+  await until('a play in UTF-16 opens', async () => serverCount(await screen()) === 4);
   await drop(file('empty.log', ''));
   await dialogSays('an empty file is explained', 'empty.log: Cannot be judged');
   await until('without a command line', async () => !(await dialog()).includes('granary-tui'));

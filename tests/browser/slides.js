@@ -26,7 +26,7 @@ async function useSlides({ url, folder, open, loadAgain, evaluate, press, click,
   await open('about:blank');
   await open(`${url}#play=${encodeURIComponent('cluster 3')}`);
   await sees('a new cluster opens', 'no leader');
-  for (const [key, words] of [['n', 'starts an election'], ['n', 'vote for s'], ['n', 'leads term 1']]) {
+  for (const [key, words] of [['n', 'starts an election'], ['n', 'vote for s'], ['n', 'becomes leader of term 1']]) {
     await press(key);
     await sees(`${key} goes to the milestone with "${words}"`, words);
   }

@@ -99,9 +99,9 @@ async function study({ open, loadAgain, evaluate, press, click, touch, tapAt, re
   await until('the screen has colours', async () => await evaluate(colours) > 10);
   await press('Escape');
   await evaluate(`document.querySelector('main').style.height = 0`);
-  await until('a frame without height has nothing in it', async () => !(await screen()).includes('Figure 8'));
+  await until('a frame without height has nothing in it', async () => !(await screen()).includes('LEADER'));
   await evaluate(`document.querySelector('main').style.height = ''`);
-  await sees('it comes back with its height', 'Network');
+  await sees('it comes back with its height', 'LEADER');
   if (display) {
     await sees('the keys are there', '? help');
     await display(2);
@@ -147,7 +147,7 @@ async function study({ open, loadAgain, evaluate, press, click, touch, tapAt, re
   await until('the earlier progress is kept', () => evaluate(`localStorage.getItem('granary/course') !== null`));
   await evaluate(`(Storage.prototype.setItem = window.setItem, 0)`);
   if (drop) {
-    await judgeTraces({ url, folder, open, evaluate, press, drop, until, sees });
+    await judgeTraces({ url, folder, open, evaluate, press, drop, screen, until, sees });
     await judgeByKeys({ url, folder, open, evaluate, press, chooseFiles, screen, until, sees });
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
     await open(`${url}#lessons/figure-8`);

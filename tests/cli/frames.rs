@@ -47,7 +47,7 @@ fn a_play_opens_at_its_start_and_do_opens_at_its_end() {
 #[test]
 fn at_accepts_a_mark_a_tick_or_a_line() {
     let elected = frame(&["-", "--at", "elected"]);
-    assert!(elected.contains("s1 leads term 1"), "{elected}");
+    assert!(elected.contains("s1 LEADER"), "{elected}");
     assert_eq!(tick_of(&elected), 0);
     let asked = frame(&["-", "--at", "asked"]);
     assert_eq!(tick_of(&asked), 20);

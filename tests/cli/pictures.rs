@@ -70,7 +70,7 @@ fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
                 }
             }
         }
-        assert!(text(&pictures[0].frame).contains("1✓ user=alice"));
+        assert!(text(&pictures[0].frame).contains("user=alice ✓"));
         let shown = window.shown();
         assert!(shown.contains("s1 and s2 deleted x=6 (#4)."), "{shown}");
         pictures.last_mut().expect("a frame").tenths = LAST_FRAME_TENTHS;

@@ -34,14 +34,20 @@ fn every_page_of_the_projector_has_a_slide_with_its_number() {
 #[test]
 fn the_title_says_how_to_turn_the_slides_and_explains_only_the_signs_in_use() {
     let election = &slides_of("cluster 3; elect s1; settle")[0];
-    for words in ["arrow", "swipe", "★ leader", "◆ candidate", "no-op: an entry without a command"]
-    {
+    for words in [
+        "arrow",
+        "swipe",
+        "timer: the ticks",
+        "a message to that server",
+        "no-op: an entry without a command",
+    ] {
         assert!(election.text.contains(words) && election.shows(words), "{words}: {election:?}");
     }
-    assert!(!election.text.contains(['!', '╳', '☆']), "{election:?}");
+    let faults = ["it conflicts with", "a cut link"];
+    assert!(!faults.iter().any(|words| election.text.contains(words)), "{election:?}");
     let conflict =
-        &slides(&save(after(5, CONFLICT).line("cut s4 s5; tick; heal; tick 30"), "a.html"))[0];
-    assert!(['!', '╳', '☆'].iter().all(|sign| conflict.text.contains(*sign)), "{conflict:?}");
+        &slides(&save(after(5, CONFLICT).line("cut s3 s5; tick; heal; tick 30"), "a.html"))[0];
+    assert!(faults.iter().all(|words| conflict.text.contains(words)), "{conflict:?}");
     assert!(!slides_of("cluster 3; crash s1")[0].text.contains("no-op"));
 }
 
@@ -126,7 +132,7 @@ fn a_new_write_does_not_show_an_earlier_check() {
         let write = slides.last().expect("it has slides");
         assert!(write.shows("x=1") && !write.shows("prevLogIndex"), "{write:?}");
     }
-    assert!(slides_of(repair).iter().any(|slide| slide.shows("both have term 1")));
+    assert!(slides_of(repair).iter().any(|slide| slide.shows("prevLogIndex 1, prevLogTerm 1")));
 }
 
 #[test]
@@ -200,13 +206,11 @@ fn joined_scripts_are_drawn_as_phrases() {
 }
 
 #[test]
-fn a_slide_has_no_dots_for_routine_heartbeats() {
-    let play = "elect s1; settle; heartbeat s1; note \"Look.\"; note \"A heartbeat.\"";
-    let mut window = crate::support::window::TestWindow::playing(play);
-    window.keys("V PgDn").sees("Look.").sees("•");
-    let slides = slides_of(play);
-    assert!(!with_text(&slides, "Look.").shows("•"));
-    assert!(with_text(&slides, "A heartbeat.").shows("↓"));
+fn a_slide_labels_heartbeats_only_if_its_text_speaks_of_them() {
+    let slides = slides_of("elect s1; settle; heartbeat s1; note \"Look.\"; note \"A heartbeat.\"");
+    let count = |words| with_text(&slides, words).drawn.matches("beat").count();
+    // The text has the word once, and four followers get a heartbeat.
+    assert_eq!([count("Look."), count("A heartbeat.")], [0, 5]);
 }
 
 #[test]

@@ -158,7 +158,7 @@ fn answers_and_solutions_come_on_the_next_slide() {
             assert!(!question.shows(words) && answer.shows(words), "{words}");
         }
         assert_eq!(task.text, "Elect it.");
-        assert!(solution.text.contains("elect s2; settle") && solution.shows("s2 leads"));
+        assert!(solution.text.contains("elect s2; settle") && solution.shows("s2 LEADER"));
     }
 }
 

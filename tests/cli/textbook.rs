@@ -51,12 +51,14 @@ fn a_built_in_play_or_a_task_gets_a_warning() {
 fn do_starts_from_the_size_and_the_seed_unless_it_has_its_own() {
     let shown = frame(&["--nodes", "7", "--seed", "12", "--do", "elect s6; settle"]);
     assert_eq!(shown, frame(&["--do", "cluster 7; seed 12; elect s6; settle"]));
-    assert!(frame(&["--nodes", "7", "--do", "cluster 4; elect s2; settle"]).contains("4 of 4"));
+    let own_size = frame(&["--nodes", "7", "--do", "cluster 4; elect s2; settle"]);
+    assert!(own_size.contains("s4") && !own_size.contains("s5"), "{own_size}");
     assert_eq!(run(&["run", "--nodes", "7", "--do", "elect s7; settle; expect leader s7"]).code, 0);
 }
 
 #[test]
 fn logs_open_with_their_given_state() {
     let logs = "S1: [1,1,2] commitIndex=3\nS2 (leader, term 5): [1,1,2]\nS3: [1,1]";
-    assert!(frame(&["--logs", logs]).contains("s2 leads term 5"));
+    let shown = frame(&["--logs", logs]).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(shown.contains("S2 LEADER 5"), "{shown}");
 }

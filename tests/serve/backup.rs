@@ -388,7 +388,7 @@ fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() 
         ("restore --from 5 --print", 2, "this play has no chapters"),
         ("restore --print --size 3", 2, "expected columns and lines"),
         ("restore", 2, "not a terminal"),
-        ("backup --print --memory 64M", 0, "s1 leads"),
+        ("backup --print --memory 64M", 0, "s1 LEADER"),
         ("backup --from granary/s1", 2, "<FILE>"),
         ("backup -h", 0, "--salvage"),
         ("backup other.backup", 0, "has 1 key"),

@@ -1,6 +1,7 @@
 //! What a window says of servers whose clocks disagree, and of servers that have ended.
 
 use crate::support::environment::clean_command;
+use crate::support::look::server_status;
 use crate::support::loops::LoopGuard;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::{FolderCopy, edit};
@@ -102,15 +103,16 @@ fn servers_that_have_all_ended_are_shown_as_silent() {
             let mut window = clean_command(crate::support::servers::cluster::PROGRAM);
             let (_, screen) =
                 crate::support::servers::cluster::code_and_output(window.arg(&top).arg("--print"));
-            screen.lines().next().is_some_and(|header| header.contains("0 of 3 connected"))
+
+            (1..=3).all(|server| server_status(&screen, server).ends_with(" silent"))
         };
-        wait_until("the header to show connected servers", || !shows_outage());
+        wait_until("the window to show running servers", || !shows_outage());
         if is_clean {
             cluster.stop();
             assert!(shows_outage());
         } else {
             (1..=3).for_each(|server| cluster.kill(server));
-            wait_until("the header to show the outage", shows_outage);
+            wait_until("the window to show the outage", shows_outage);
         }
     }
 }

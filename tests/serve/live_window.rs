@@ -1,6 +1,6 @@
 //! What the live window and `members` say after a stop, a kill, an addition and a removal.
 
-use crate::support::look::without_margin;
+use crate::support::look::server_status;
 use crate::support::pty::Pty;
 use crate::support::servers::cluster::{Cluster, PROGRAM, free_address};
 use crate::support::servers::redis::Answer;
@@ -16,8 +16,24 @@ impl Windows {
         let folder = cluster.data_dir();
         let command = [PROGRAM, folder.to_str().expect("it is text")];
         let mut windows = Self([80, 120].map(|width| Pty::open_with(width, 40, &command, &[])));
-        windows.wait_for("3 of 3 connected");
+        windows.wait_for_servers(3);
         windows
+    }
+
+    /// Waits until each of the first `count` servers leads or follows, and none is silent.
+    #[track_caller]
+    fn wait_for_servers(&mut self, count: u64) {
+        for pty in &mut self.0 {
+            pty.wait_for_frame_where("running servers", |frame| {
+                let runs = |server| {
+                    matches!(
+                        server_status(frame, server).split(' ').collect::<Vec<_>>()[..],
+                        ["LEADER" | "follower", _]
+                    )
+                };
+                (1..=count).all(runs)
+            });
+        }
     }
 
     /// Returns the frames that show `text`.
@@ -37,13 +53,6 @@ fn assert_lacks(frame: &str, texts: &[&str]) {
     }
 }
 
-/// The words in a server's row of the Servers pane, from its role on.
-fn server_row(frame: &str, server: usize) -> Vec<&str> {
-    let mut rows = frame.lines().map(without_margin);
-    let row = rows.find(|row| row.starts_with(&format!("s{server} "))).expect("it has a row");
-    row.split('│').next().unwrap_or_default().split_whitespace().skip(2).collect()
-}
-
 fn steady_cluster() -> Cluster {
     Cluster::stopped(3).with_steady_leader().start_with("")
 }
@@ -55,7 +64,7 @@ fn a_stopped_server_goes_down_when_it_stops_and_never_crashes() {
     let follower = cluster.follower();
     cluster.stop_one(follower);
     for frame in windows.wait_for(&format!("s{follower} goes down")) {
-        assert_eq!(server_row(&frame, follower)[0], "DOWN", "{frame}");
+        assert!(server_status(&frame, follower as u64).starts_with("down"), "{frame}");
         assert_lacks(&frame, &["crash", "silent for", "all 3", "split"]);
     }
     cluster.start_server(follower);
@@ -66,8 +75,9 @@ fn a_stopped_server_goes_down_when_it_stops_and_never_crashes() {
     cluster.wait_until_all_agree();
     cluster.stop();
     let (_, frame) = cluster.run_in_parent_dir("granary --print --size 80x24");
-    assert!(frame.contains("last known") && frame.contains("all 3     something=new"), "{frame}");
-    assert_lacks(&frame, &["crash", "DOWN"]);
+    assert!(frame.contains("last known") && frame.contains("something"), "{frame}");
+    assert_lacks(&frame, &["crash"]);
+    assert!((1..=3).all(|server| !server_status(&frame, server).starts_with("down")), "{frame}");
 }
 
 #[test]
@@ -90,14 +100,16 @@ fn killed_servers_are_silent_and_a_lost_quorum_is_always_shown() {
 
     // Time has a lane for each server, and a thick line stands for a leader.
     let (_, frame) = cluster.run_in_parent_dir("granary --print --size 200x50");
-    let lane = frame.lines().find_map(|row| row.split_once(&format!("│ s{leader} ")));
+    let lane = frame.lines().find_map(|row| {
+        row.split_once(&format!(" s{leader}   ")).filter(|(before, _)| before.is_empty())
+    });
     let (_, lane) = lane.expect("it has a lane");
     let (past, _) = lane.split_once('│').expect("a line marks the present");
     assert!(past.contains('━') && past.trim_end_matches('/').ends_with(' '), "{frame}");
 
     let follower = cluster.follower();
     cluster.kill(follower);
-    let silent = format!("s{} s{} silent for", leader.min(follower), leader.max(follower));
+    let silent = format!("s{},{} silent for", leader.min(follower), leader.max(follower));
     for frame in windows.wait_for(&silent) {
         assert!(frame.lines().next().is_some_and(|top| top.contains("NO QUORUM")), "{frame}");
     }
@@ -122,10 +134,10 @@ fn a_member_that_has_not_started_or_was_removed_is_no_fault_of_the_network() {
             Duration::from_secs(seconds.expect("it has a number")) <= added_at.elapsed(),
             "{frame}"
         );
-        assert_lacks(&frame, &["split", "fault", "differs", "123│4"]);
+        assert_lacks(&frame, &["split", "fault", "differs"]);
     }
     cluster.start_server(new);
-    windows.wait_for("4 of 4 connected");
+    windows.wait_for_servers(4);
 
     let removed = cluster.follower();
     cluster.change_members(&format!("remove {removed}"));
@@ -135,12 +147,7 @@ fn a_member_that_has_not_started_or_was_removed_is_no_fault_of_the_network() {
     assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(2));
     for frame in windows.wait_for("answers the read of the whole store") {
         assert_lacks(&frame, &["split", "fault", "differs", "no such key"]);
-        // The role and the term, and at most its vote: no timer.
-        let row = server_row(&frame, removed);
-        assert!(
-            row[0] == "removed" && row[2..].iter().all(|it| it.parse::<u64>().is_err()),
-            "{frame}"
-        );
+        assert!(server_status(&frame, removed as u64).ends_with(" out"), "{frame}");
     }
 }
 

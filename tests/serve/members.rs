@@ -2,6 +2,7 @@
 
 use super::snapshots::with_a_follower_left_behind;
 use crate::support::environment::clean_command;
+use crate::support::look::server_status;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::{self, Answer};
@@ -43,21 +44,21 @@ fn a_server_whose_disk_died_is_replaced_at_its_address() {
     assert_eq!(cluster.admin("new-run").0, 0);
     cluster.start_server(1);
     cluster.write_and_wait_until_applied();
-    assert_shown_as_removed(&cluster, "s2");
+    assert_shown_as_removed(&cluster, 2);
     cluster.stop();
     cluster.replay_records(0, &[]);
 }
 
 /// The window shows a healthy cluster: a server that is gone for good is not down, and splits no network.
 #[track_caller]
-fn assert_shown_as_removed(cluster: &Cluster, server: &str) {
+fn assert_shown_as_removed(cluster: &Cluster, server: u64) {
     wait_for("the window to show the removal", || {
         let mut window = clean_command(PROGRAM);
         let (_, screen) =
             code_and_output(window.arg(cluster.data_dir()).args(["--print", "--size", "120x30"]));
-        let is_removed = |line: &str| line.contains(&format!("{server}  ○ removed"));
-        let is_joined = screen.lines().next()?.contains(" connected");
-        (is_joined && screen.lines().any(is_removed)).then_some(())
+        let header = screen.lines().next()?;
+        let is_healthy = ["split", "silent", "NO QUORUM"].iter().all(|it| !header.contains(it));
+        (is_healthy && server_status(&screen, server).ends_with(" out")).then_some(())
     });
 }
 
@@ -69,7 +70,7 @@ fn a_new_run_knows_from_the_logs_that_a_founder_was_removed() {
     assert_eq!(cluster.wait_for_exit(3), Some(0));
     assert_eq!(cluster.admin("new-run").0, 0);
     cluster.write_and_wait_until_applied();
-    assert_shown_as_removed(&cluster, "s3");
+    assert_shown_as_removed(&cluster, 3);
     cluster.stop();
     cluster.replay_records(0, &[]);
 }

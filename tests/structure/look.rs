@@ -30,12 +30,8 @@ const SIGNS: [(&str, &[&str]); 8] = [
         "━",
         &[
             "tests/serve/live_window.rs",
-            "tests/support/card_reader.rs",
             "tests/tui/elections.rs",
             "tests/tui/logs/server_table.rs",
-            "tests/tui/network/cards.rs",
-            "tests/tui/network/leases.rs",
-            "tests/tui/network/timers.rs",
             "tests/tui/subject/reader.rs",
             "tests/tui/time/pane.rs",
         ],

@@ -1,8 +1,8 @@
-//! How the clock, the selection and the focus are painted. If their look changes, this is the helper to edit.
+//! How the clock, the servers, the selection and the focus are painted. If their look changes, this is the helper to edit.
 //!
 //! A test that has the window in memory asks its state instead: see `window/state.rs`.
 
-/// Stands before the selected server or row, and beside the text of a page.
+/// Stands before the selected row of a list, and beside the text of a page.
 pub const MARK: char = '▌';
 
 /// The line in the heading of the pane that gets the keys.
@@ -44,7 +44,7 @@ pub struct ShownClock {
     pub state: ClockState,
     /// Such as `x8` or `max`. Only a running clock has it.
     pub speed: Option<String>,
-    /// `None` if the number is so long that it is rounded.
+    /// `None` if the number is cut.
     pub tick: Option<u64>,
     pub is_mid_tick: bool,
     /// The words of the top line that follow the clock.
@@ -56,7 +56,6 @@ impl ShownClock {
     pub fn read(shown: &str) -> Option<Self> {
         shown.lines().find_map(|line| {
             let line = line.trim_start();
-            let line = line.strip_prefix("granary").unwrap_or(line).trim_start();
             let (state, rest) = ClockState::ALL
                 .into_iter()
                 .find_map(|state| Some((state, line.strip_prefix(state.label())?)))?;
@@ -99,6 +98,34 @@ pub fn shows_tick(shown: &str, tick: u64) -> bool {
 /// Whether a frame has a clock in this state.
 pub fn shows_clock(shown: &str, state: ClockState) -> bool {
     ShownClock::read(shown).is_some_and(|clock| clock.state == state)
+}
+
+/// A server's row in a frame, from its role on.
+pub fn server_row(shown: &str, server: u64) -> Option<&str> {
+    let name = format!("s{server} ");
+    let mut rests = shown.lines().flat_map(|line| {
+        line.match_indices(&name).map(|(start, name)| line[start + name.len()..].trim())
+    });
+    rests.find(|rest| {
+        let roles = ["follower", "CANDIDATE", "LEADER", "down"];
+        let after_role = roles.iter().find_map(|role| rest.strip_prefix(role));
+        after_role
+            .is_some_and(|it| it.trim_start().starts_with(|digit: char| digit.is_ascii_digit()))
+    })
+}
+
+/// A server's role, its term, and any word in its timer's place: `LEADER 2 stale`. Empty if the frame has no such row.
+pub fn server_status(shown: &str, server: u64) -> String {
+    const CONDITIONS: [&str; 9] =
+        ["stale", "cut off", "paused", "silent", "damaged", "wiped", "new", "out", "learner"];
+    let row = server_row(shown, server).unwrap_or_default();
+    let words: Vec<_> = row.split([' ', MARK]).filter(|word| !word.is_empty()).collect();
+    let [role, term, rest @ ..] = words.as_slice() else { return String::new() };
+    let rest = rest.join(" ");
+    match CONDITIONS.iter().find(|word| rest.starts_with(**word)) {
+        Some(condition) => format!("{role} {term} {condition}"),
+        None => format!("{role} {term}"),
+    }
 }
 
 /// A line without the margin at its left, in which the mark stands.

@@ -1,6 +1,5 @@
 //! Helpers that several groups of tests share. A helper for one file or folder stays beside its tests.
 
-pub mod card_reader;
 pub mod choices;
 pub mod cli;
 pub mod colors;

@@ -1,7 +1,7 @@
 //! Alarms and the rulebook: a violation pauses the run once, is explained, and offers the last good moment.
 
 use crate::support::effort::short_or_long;
-use crate::support::look::FOCUS_RULE;
+use crate::support::look::{FOCUS_RULE, server_status};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::open_answers;
@@ -129,9 +129,11 @@ fn the_header_shows_a_violation_at_every_size() {
     let mut whole = TestWindow::of(5);
     for size in sizes {
         let broken = line(&mut window, size).unwrap_or_default();
-        assert!(broken.contains("VIOLATED") && broken.contains("1 rule off"), "{broken}");
+        assert!(broken.contains("VIOLATED"), "{broken}");
+        // The narrowest line only counts the other notices.
+        assert!(broken.contains(if size.0 < 60 { " +" } else { " off" }), "{broken}");
         let safe = line(&mut whole, size).unwrap_or_default();
-        assert!(safe.contains("✓") || !safe.contains("✗"), "{safe}");
+        assert!(!safe.contains("VIOLATED") && !safe.contains(" off"), "{safe}");
     }
 }
 
@@ -167,7 +169,10 @@ fn a_violating_event_is_followed_by_its_alarm() {
     assert!(leader.is_some() && alarm > leader, "{shown}");
     close_alarms(&mut window);
     window.size = (80, 24);
-    window.line("filter leader").keys("BackTab Enter");
+    window
+        .line("filter leader")
+        .press_until("Tab", |it| it.focused_pane() == Pane::Why)
+        .keys("Enter");
     window.sees("what it violated (§5.2)").sees("while majority is off");
 }
 
@@ -251,7 +256,10 @@ fn the_rulebook_lists_every_rule_and_switches_rules_off_and_on() {
         .sees("this is the end")
         .sees(&format!("{FOCUS_RULE} All others {FOCUS_RULE}"))
         .misses("▾");
-    window.keys("Esc ! b").sees("1 rule off").sees("✗ A server has one vote in each term");
+    window
+        .keys("Esc ! b")
+        .sees("one-vote-per-term off")
+        .sees("✗ A server has one vote in each term");
     assert!(!window.view().rules().is_on(RuleName::OneVotePerTerm));
     assert_eq!(overlay(&window), Some(Pane::Rules));
     window.keys("b");
@@ -299,15 +307,12 @@ fn ticks_in_quick_succession_do_not_close_an_alarm() {
 }
 
 #[test]
-fn the_header_says_that_an_invariant_is_broken_and_still_names_the_leaders() {
+fn two_leaders_of_one_term_are_shown_with_the_rule_and_the_broken_invariant() {
     let mut window = TestWindow::shipped("figure-10");
-    let mut guard = LoopGuard::new("the text");
-    while !window.shown().contains("s1 s5 lead term 2") {
-        guard.count();
-        assert!(window.app.simulation.narrator().next_statement().is_some(), "{}", window.shown());
-        window.keys("PgDn");
-    }
-    window.sees("1 rule off  VIOLATED quorums-overlap");
+    window.press_until("PgDn", |it| {
+        [1, 5].iter().all(|id| server_status(&it.shown(), *id) == "LEADER 2")
+    });
+    window.sees("one-change-at-a-time off").sees("VIOLATED quorums-overlap");
 }
 
 #[test]

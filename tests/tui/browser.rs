@@ -206,7 +206,8 @@ fn every_play_opens_on_a_page() {
 
 #[test]
 fn a_page_that_prefers_reduced_motion_is_drawn_only_at_ticks() {
-    let mut tab = Tab::open("");
+    // Only messages move between ticks, and these take long enough that some are always in flight.
+    let mut tab = Tab::open("do=set delay 3; until leader; tick 20");
     let ticks_in_sixty_turns = |tab: &mut Tab, key| {
         let before = tab.window.app.simulation.view().now().0;
         tab.press(&[key]).window.app.simulation.view().now().0 - before
@@ -321,11 +322,11 @@ fn a_run_survives_repeated_reloads() {
     let mut tab = Tab::open("");
     tab.press(&["s", "s", "4", "x"]);
     let once = tab.load_again("");
-    once.sees_tick(2).sees("✗ DOWN");
+    once.sees_tick(2).sees("s4 down");
     assert_eq!(once.window.app.ui.selection.server().0, 4);
     // Nothing has happened since the reload, so the stored run must still be there.
     let mut twice = once.load_again("");
-    twice.press(&["s"]).sees_tick(3).sees("✗ DOWN");
+    twice.press(&["s"]).sees_tick(3).sees("s4 down");
 }
 
 #[test]
@@ -404,12 +405,12 @@ fn no_text_on_the_page_mentions_a_terminal() {
 }
 
 #[test]
-fn the_projector_has_its_scenes_on_a_page() {
+fn the_presenter_view_shows_an_election_and_a_repair_on_a_page() {
     let mut tab = Tab::open("");
-    tab.press(&["V", "4", "t", "e"]).sees("3 votes win").sees("voted s4");
+    tab.press(&["V", "4", "t", "e"]).sees("has 1 vote, needs 3").sees("voted for s4");
     let conflict = "elect s1; settle; isolate s1; submit s1 Tea=Green; elect s2; settle; heal";
     let mut tab = Tab::open(&format!("do={conflict}"));
-    tab.press(&["V", "1", "J", "J"]).sees("s2's nextIndex for s1").sees("Tea=Green");
+    tab.press(&["V", "1", "J", "J"]).sees("nextIndex for s1").sees("Tea=Green");
 }
 
 #[test]
@@ -449,11 +450,12 @@ fn new_content_is_announced_for_screen_readers() {
 #[test]
 fn the_address_chaos_starts_random_faults() {
     let mut tab = Tab::open("chaos");
-    for _ in 0..100 {
+    let has_cut_links = (0..400).any(|_| {
         tab.page.0.borrow_mut().now += 250_000;
         tab.window.take_turn(b"");
-    }
-    assert!(tab.window.app.simulation.view().network().has_cuts());
+        tab.window.app.simulation.view().network().has_cuts()
+    });
+    assert!(has_cut_links);
 }
 
 #[test]
@@ -569,9 +571,9 @@ fn a_run_that_was_set_aside_survives_a_reload() {
     let mut reloaded = tab.load_again("").load_again("");
     reloaded.sees("1 of ");
     for tab in [&mut tab, &mut reloaded] {
-        tab.press(&["L", "u"]).sees("✗ DOWN");
+        tab.press(&["L", "u"]).sees("s4 down");
         tab.press(&["s"]);
-        tab.load_again("").sees_tick(4).sees("✗ DOWN");
+        tab.load_again("").sees_tick(4).sees("s4 down");
     }
 }
 

@@ -277,13 +277,14 @@ fn only_the_subject_has_the_strongest_style() {
         let mut look_of = |words: &str| {
             let position = window.position_of(words);
             let cell = &window.frame()[position];
-            (cell.bg, cell.modifier)
+            (cell.fg, cell.bg, cell.modifier)
         };
         let calm = [look_of(ClockState::Paused.label()), look_of("CANDIDATE"), look_of("n] next")];
-        for (background, modifier) in calm {
+        for (_, background, modifier) in calm {
             let is_block = Some(background) == theme.ask().bg;
             assert!(!is_block && !modifier.contains(Modifier::REVERSED), "{name}: {calm:?}");
         }
-        assert_eq!(calm.iter().collect::<HashSet<_>>().len(), calm.len(), "{name}: {calm:?}");
+        let [clock, role, key] = calm;
+        assert!(key != clock && key != role, "{name}: {calm:?}");
     }
 }

@@ -5,11 +5,22 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
 use granary::ids::NodeId;
 use granary::session::saved::saving::replay_lines;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::Part;
 
 const SIZES: [(u16, u16); 3] = [(60, 20), (80, 24), (120, 40)];
 
 fn footer(window: &mut TestWindow) -> String {
     window.shown().lines().last().unwrap_or_default().to_owned()
+}
+
+/// Whether Now calls the vote split, once it no longer shows a delivered message.
+fn is_split(window: &mut TestWindow) -> bool {
+    window.keys("Esc").reading_column().contains("The vote is split")
+}
+
+fn open_states(window: &mut TestWindow) -> &mut TestWindow {
+    window.press_until("v", |it| it.layout().place(Pane::States).is_some())
 }
 
 /// The keys that the footer recommends for a split vote.
@@ -33,7 +44,10 @@ fn the_footer_alone_leads_from_two_candidates_to_a_split_vote() {
                     window.keys(&keys);
                 }
             }
-            window.sees("split vote in term 1").keys("s s s").sees("split vote in term 1");
+            // The smallest window has no room for Now below many rows.
+            window.size = (width.max(80), height.max(24));
+            assert!(is_split(&mut window), "{}", window.shown());
+            window.keys("s s s").sees("The vote is split: no server can win term 1");
         }
     }
 }
@@ -68,13 +82,13 @@ fn the_footer_says_how_many_steps_a_split_vote_takes() {
 }
 
 #[test]
-fn the_footer_says_that_votes_are_in_flight_while_the_header_has_not_counted_them() {
+fn the_footer_says_that_votes_are_in_flight_while_the_candidate_has_not_counted_them() {
     let mut window = TestWindow::of(5);
     window
         .keys("1 t 3 t 5 t s")
-        .sees("votes: s1 1, s3 1, s5 1")
+        .sees_remark(1, "has 1 vote")
         .sees("2 votes for s1 are still in flight");
-    window.keys("s").sees("s1 leads term 1").misses("still in flight");
+    window.keys("s").assert_status(1, "LEADER 1").misses("still in flight");
 }
 
 #[test]
@@ -83,7 +97,7 @@ fn the_advice_also_works_against_a_leader() {
     window
         .keys("1 t 3 t 5 t")
         .sees("s2 will hear s1 first. For a split vote, press 2 then < then 3");
-    window.keys("2 < 3 s").sees("split vote in term 2");
+    window.keys("2 < 3 s").sees("The vote is split: no server can win term 2");
 }
 
 #[test]
@@ -95,9 +109,10 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
     assert_eq!(window.status_line(), "nothing from s4: choose from 1 3 5");
     window.keys("3").misses("hear next?");
     assert_eq!(window.app.ui.selection.server(), NodeId(2));
-    assert!(window.row("s2").contains("● follower  ▸s3"), "{}", window.shown());
-    assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"));
-    window.sees("s4 will hear s1 first, and the vote will be split").misses("split vote in");
+    window.assert_status(2, "follower 1").sees_remark(2, "voted for s3");
+    window.assert_status(1, "CANDIDATE 1").sees_remark(1, "has 1 vote, needs 3");
+    window.sees("s4 will hear s1 first, and the vote will be split");
+    assert!(!is_split(&mut window));
     let line = replay_lines(&window.app.simulation, usize::MAX).expect("the run is short");
     assert!(line.contains("deliver s3->s2"), "{line}");
 }
@@ -107,16 +122,16 @@ fn esc_cancels_the_choice_and_other_keys_keep_their_meaning() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 3 t 2 < Esc").misses("hear next?").keys("3");
     assert_eq!((window.app.ui.selection.server(), window.view().flight_count()), (NodeId(3), 8));
-    window.keys("< x").misses("hear next?").sees("s3  ✗ DOWN");
+    window.keys("< x").misses("hear next?").assert_status(3, "down 1");
 }
 
 #[test]
 fn a_sender_can_be_clicked_and_a_single_one_needs_no_digit() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 3 t 2 <").click_on("s3▸s2 vote");
-    assert!(window.row("s2").contains("▸s3"));
+    window.sees_remark(2, "voted for s3");
     window.keys("4 <").click_on("3   Esc");
-    assert!(window.row("s4").contains("▸s3"));
+    window.sees_remark(4, "voted for s3");
     window.keys("< <");
     assert_eq!(
         window.view().messages_in_flight().filter(|it| it.envelope.to == NodeId(4)).count(),
@@ -136,31 +151,31 @@ fn the_key_says_why_there_is_nothing_to_deliver() {
 #[test]
 fn a_vote_is_split_only_once_no_candidate_can_win() {
     let mut window = pipelined_after(5, "set election off; crash s2; elect s3 s4; deliver s3->s1");
-    window.line("deliver s4->s5").misses("split vote in");
+    assert!(!is_split(window.line("deliver s4->s5")));
     // s2 is down, so the requests to it are lost.
-    window.keys("s").sees("split vote in term 1");
-    window.keys("4 t").misses("split vote in");
-    pipelined_after(5, "set election off; isolate s1 s2; elect s1 s2; tick 3")
-        .misses("split vote in");
-    pipelined_after(5, "elect s1 s2; lose *->s1; tick 3").misses("split vote in");
+    window.keys("s").sees("The vote is split: no server can win term 1");
+    assert!(!is_split(window.keys("4 t")));
+    for line in
+        ["set election off; isolate s1 s2; elect s1 s2; tick 3", "elect s1 s2; lose *->s1; tick 3"]
+    {
+        assert!(!is_split(&mut pipelined_after(5, line)), "{line}");
+    }
 }
 
 #[test]
 fn a_row_shows_its_vote_until_the_server_knows_the_leader() {
     let mut window = after(3, "elect s1; tick");
-    assert!(window.row("s2").contains("▸s1"));
+    window.sees_remark(2, "voted for s1");
     window.keys("s s");
-    assert!(!window.row("s2").contains("▸s1"), "{}", window.shown());
+    assert_eq!(window.text_of(Part::Remark(NodeId(2))), "", "{}", window.shown());
 }
 
 #[test]
-fn v_goes_through_time_and_states_at_every_size() {
+fn v_goes_through_the_ring_time_and_states_at_every_size() {
     for (width, height) in SIZES {
         let mut window = after(5, "elect s1; settle; crash s4").sized(width, height);
-        if width < 120 {
-            window.keys("v");
-        }
-        window.sees("─ Time ").keys("v").sees("─ States ").misses("─ Time ");
+        window.keys("v").sees("─ Ring ").keys("v");
+        window.sees("─ Time ").misses("─ Ring ").keys("v").sees("─ States ").misses("─ Time ");
         window.sees("s1 won the election of term 1").sees("✗ s4 down").sees("s2 s3 s5");
         window.keys("v").misses("─ States ").misses("─ Time ");
     }
@@ -169,7 +184,7 @@ fn v_goes_through_time_and_states_at_every_size() {
 #[test]
 fn the_lit_transition_follows_time_travel() {
     let mut window = after(3, "set election off; elect s1; flush; elect s2; deliver s2->s1");
-    window.keys("v v").sees("s1 heard of a higher term from s2").sees("┏━━━━━━");
+    open_states(&mut window).sees("s1 heard of a higher term from s2").sees("┏━━━━━━");
     window.keys("u").sees("s2 timed out and began term 2").sees("follower ━━");
     window.keys("u").sees("s1 won the election of term 1").sees("━▸ ★ leader");
     window.keys("U U").sees("s1 heard of a higher term from s2");
@@ -197,11 +212,10 @@ fn the_play_of_figure_4_lights_all_six_arrows() {
 fn nine_servers_fit_under_one_state() {
     for (width, height) in [(60, 20), (80, 24)] {
         let mut window = after(9, "tick").sized(width, height);
-        window.keys("v v");
-        let shown = window.shown();
-        let (_, diagram) = shown.split_once("─ States ").expect("it is shown");
-        let rows: Vec<_> =
-            diagram.lines().map(|row| row.chars().skip(23).collect::<String>()).collect();
+        let area = open_states(&mut window).layout().inner(Pane::States);
+        let (frame, shown) = (window.frame(), window.shown());
+        let rows: Vec<String> =
+            area.rows().map(|row| row.positions().map(|it| frame[it].symbol()).collect()).collect();
         assert!(rows.iter().any(|row| row.contains("s9") || row.contains("789")), "{shown}");
     }
 }
@@ -210,24 +224,24 @@ fn nine_servers_fit_under_one_state() {
 fn a_term_that_had_a_leader_is_not_called_split_after_every_trace_of_it_is_gone() {
     let mut window = TestWindow::playing("cluster 5\nset election off\nset noop off\n");
     window.line("elect s1; elect s2; deliver s2->s5; deliver s1->s3; deliver s1->s4");
-    window.line("deliver s3->s1; deliver s4->s1").sees("s1 leads term 1");
-    window.line("isolate s1; crash s1; wipe s3").misses("split vote");
+    window.line("deliver s3->s1; deliver s4->s1").assert_status(1, "LEADER 1");
+    assert!(!is_split(window.line("isolate s1; crash s1; wipe s3")));
 }
 
 #[test]
 fn a_vote_is_split_if_the_remaining_voter_has_the_better_log() {
-    for (preset, is_split) in [("s1 term=1 log=[1]", true), ("s1 term=1", false)] {
+    for (preset, is_expected) in [("s1 term=1 log=[1]", true), ("s1 term=1", false)] {
         let header = format!("cluster 3\nset election off\npreset {preset}\npreset s2 s3 term=1\n");
         let shown = TestWindow::playing(&header).line("elect s2; elect s3").shown();
-        assert_eq!(shown.contains("split vote in term 2"), is_split, "{shown}");
+        assert_eq!(shown.contains("The vote is split"), is_expected, "{shown}");
     }
 }
 
 #[test]
 fn a_better_log_splits_no_vote_while_a_crash_can_still_take_it() {
     let mut window = after(3, "set election off; elect s1; settle; sync s1 off; lose s1->* append");
-    window.line("submit s1 x=1; elect s2; elect s3").misses("split vote in");
-    window.line("sync s1 on").sees("split vote in term 2");
+    assert!(!is_split(window.line("submit s1 x=1; keep; elect s2; elect s3")));
+    assert!(is_split(window.line("sync s1 on")), "{}", window.shown());
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 use crate::support::look::{ClockState, shows_clock};
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::{after, pipelined_after};
 use granary::ids::NodeId;
 
@@ -12,13 +11,9 @@ fn top_line(window: &mut TestWindow) -> String {
     window.shown().lines().next().expect("a frame has lines").to_owned()
 }
 
-fn now(window: &mut TestWindow) -> String {
-    now_lines(&window.frame()).iter().map(|line| line.trim()).collect::<Vec<_>>().join(" ")
-}
-
 #[track_caller]
 fn assert_now(servers: u64, line: &str, words: &str) {
-    let text = now(&mut after(servers, line).sized(80, 24));
+    let text = after(servers, line).reading_column();
     assert!(text.contains(words), "{line}: {text}");
 }
 
@@ -40,7 +35,7 @@ fn the_top_line_names_the_slow_links() {
     let mut pipelined = pipelined_after(3, "elect s1; settle; latency s2 4");
     assert!(top_line(&mut pipelined).contains("latency s2 +4"), "{}", pipelined.shown());
     let mut window = after(5, DATA_CENTRES).sized(80, 24);
-    assert!(top_line(&mut window).contains("5 of 5 connected latency 12│345 +3"));
+    assert!(top_line(&mut window).contains("latency 12│345 +3"));
     assert!(top_line(window.keys("V")).contains("latency 12│345 +3"));
     assert!(!top_line(window.keys("V").line("latency off")).contains("latency"));
 }
@@ -98,7 +93,7 @@ fn now_says_how_long_a_write_takes_and_the_client_line_agrees() {
         ("latency s3 1; latency s4 2; latency s5 3; set sync 1", 5),
     ] {
         let mut window = after(5, &format!("elect s1; settle; {line}; tick 30")).sized(80, 24);
-        let text = now(&mut window);
+        let text = window.reading_column();
         assert!(text.contains(&format!("A write takes {ticks} ticks")), "{line}: {text}");
         window.line(&format!("submit pear=1; tick {ticks}"));
         window.sees(&format!("ok after {ticks} ticks"));
@@ -106,8 +101,8 @@ fn now_says_how_long_a_write_takes_and_the_client_line_agrees() {
 }
 
 #[test]
-fn the_client_line_shows_the_ticks_although_a_load_keeps_writing() {
-    let mut window = after(5, &format!("{DATA_CENTRES}; load 5; tick 20")).sized(80, 24);
+fn a_wide_client_line_shows_the_ticks_although_a_load_keeps_writing() {
+    let mut window = after(5, &format!("{DATA_CENTRES}; load 5; tick 20")).sized(120, 30);
     for _ in 0..10 {
         window.line("tick").sees("ok after");
     }
@@ -130,7 +125,7 @@ fn joint_consensus_waits_for_the_slower_majority() {
 fn one_slow_follower_brings_no_warning_and_the_cluster_comes_to_rest() {
     for ticks in [3, 6] {
         let mut window = after(5, &format!("elect s1; settle; latency s5 {ticks}; tick 20"));
-        assert!(!now(&mut window).contains("timeout"), "{}", window.shown());
+        assert!(!window.reading_column().contains("timeout"), "{}", window.shown());
         window.keys("n").sees("Nothing more happens in the next");
     }
     assert_now(5, "latency s5 30", "There is no leader to send heartbeats");

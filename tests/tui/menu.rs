@@ -6,6 +6,7 @@ use crate::support::window::lessons::first_task;
 use crate::support::window::overlays::choose_from_menu;
 use crate::support::window::scenarios::with_stored_key;
 use granary::ids::NodeId;
+use granary::tui::toolkit::picture::placed::Part;
 
 fn after(statements: &str) -> TestWindow {
     let mut window = TestWindow::of(3).sized(120, 40);
@@ -75,7 +76,7 @@ fn the_menu_stays_with_its_server_when_the_leader_changes() {
     window.keys("A");
     window.app.simulation.queue_line("elect s2; settle").expect("these are statements");
     window.finish_work();
-    window.sees("s2 leads");
+    window.assert_status(2, "LEADER 2");
     assert_eq!(window.app.ui.selection.server(), NodeId(1));
 }
 
@@ -85,7 +86,7 @@ fn long_lists_take_the_whole_lower_half_of_a_small_screen() {
         for (width, height) in [(60, 20), (80, 24)] {
             let mut window = TestWindow::of(5).sized(width, height);
             assert_eq!(window.keys(key).layout().reading_area.map(|area| area.width), Some(width));
-            window.keys("Esc").sees("Network");
+            window.keys("Esc").sees("─ Store ");
         }
     }
 }
@@ -94,7 +95,7 @@ fn long_lists_take_the_whole_lower_half_of_a_small_screen() {
 fn the_columns_of_the_lecture_have_headings() {
     let mut window = TestWindow::shipped("lecture");
     window.app.ui.display.set_presenting(true);
-    assert!(window.row("role").contains("term"));
+    assert!(window.text_of(Part::Heading).contains("role term"), "{}", window.shown());
 }
 
 #[test]
@@ -104,7 +105,8 @@ fn a_reason_is_never_cut() {
             let mut window = TestWindow::of(3).sized(width, height);
             window.line(statements).keys("1 A Up").sees("this is the top");
             let shown = window.shown();
-            let mut reasons = shown.lines().skip(7).filter_map(|line| line.rsplit_once(" ("));
+            let mut reasons =
+                shown.lines().filter_map(|line| line.split('│').next()?.rsplit_once(" ("));
             assert!(reasons.all(|(_, why)| why.trim_end().ends_with(')')), "{shown}");
         }
     }
@@ -146,7 +148,7 @@ fn the_first_page_of_the_menu_lists_the_actions_without_a_key() {
         .sees(&focused_heading(&["Actions", "s3"]))
         .keys("x")
         .misses("Actions")
-        .sees("s3  ✗ DOWN");
+        .assert_status(3, "down 1");
     window.keys("A").sees("Restart the selected server").sees("(s3 is down)");
 }
 
@@ -173,5 +175,5 @@ fn the_menu_says_when_an_action_is_refused() {
 
 #[test]
 fn the_menu_is_visible_over_a_zoomed_pane() {
-    with_stored_key().keys("z A").sees("crash it").keys("Esc").misses("Network");
+    with_stored_key().keys("z A").sees("crash it").keys("Esc").misses("─ Store ");
 }

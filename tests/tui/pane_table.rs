@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 #[test]
 fn a_session_restores_the_focus_of_every_pane() {
     let mut names = BTreeSet::new();
-    for keys in ["v", "v v v"] {
+    for keys in ["v v", "v v v"] {
         let mut window = after(5, TWO_LEADERS).sized(200, 60);
         window.keys(keys);
         for _ in 0..8 {

@@ -1,9 +1,11 @@
 //! What the window says about replication and elections, with and without pipelining.
 
+use super::store::pane_text;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::play::parse_play;
 use granary::session::Simulation;
+use granary::tui::state::Pane;
 
 const PAPER: &str = "set pipeline off";
 const PIPELINED: &str = "set pipeline on";
@@ -50,10 +52,10 @@ fn a_repair_without_a_rejection_is_shown_from_the_retry_until_the_logs_match() {
         "elect s1; settle; crash s3; submit a=1; submit b=2; settle; restart s3; heartbeat s1";
     let mut window = window(&format!("cluster 3; {PAPER}"), line);
     window.sees("s1 resends #2 onwards to s3").sees("s3 is catching up").sees("s3 must check");
-    assert!(window.row("s3").contains("▸2"), "{}", window.shown());
+    window.sees_remark(1, "nextIndex for s3 is 2");
     window
         .line("deliver s1->s3")
-        .sees("ok: 1 = 1")
+        .sees("s3 has #1 of term 1")
         .keys("Esc")
         .sees("s3's log now matches")
         .misses("prevLogIndex");
@@ -112,10 +114,12 @@ fn no_number_of_copies_is_said_to_commit_an_old_entry() {
 fn next_is_the_leaders_next_index() {
     let line = "elect s1; settle; isolate s5; submit a=1; settle; heal; submit b=2";
     let mut pipelined = window(PIPELINED, line);
-    pipelined.sees("next is pipelined").sees("   4     1 │").sees("   4     2 │").misses("▸3");
+    let variables = pane_text(pipelined.sees("next and match, pipelined"), Pane::Variables);
+    assert!(variables.ends_with("nextIndex 4 4 4 4 matchIndex 2 2 2 1"), "{variables}");
     pipelined.keys("1 w").sees("this leader pipelines");
     let mut paper = window(PAPER, line);
-    paper.misses("pipelined").sees("  ▸2     1 │").sees("   3     2 │");
+    let variables = pane_text(paper.misses("pipelined"), Pane::Variables);
+    assert!(variables.ends_with("nextIndex 3 3 3 2 matchIndex 2 2 2 1"), "{variables}");
     paper.keys("1 w").sees("only a reply changes it");
 }
 

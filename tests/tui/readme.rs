@@ -64,9 +64,9 @@ fn its_keys_step_through_an_election() {
     window.keys(&time_out.join(" ")).sees("CANDIDATE");
     window.keys(&first_step.join(" ")).sees("s2 votes for s1");
     for step in more_steps {
-        window.misses("s1 leads").keys(step);
+        window.assert_status(1, "CANDIDATE 1").keys(step);
     }
-    window.sees("s1 leads term 1");
+    window.assert_status(1, "LEADER 1");
 }
 
 #[test]
@@ -99,14 +99,14 @@ fn the_keys_in_its_table_do_what_it_says() {
     window.keys("1").keys(key_to("time out")).sees("CANDIDATE");
     window.keys(key_to("step")).sees("s2 votes for s1").misses("s3 votes for s1");
     window.keys("s s s s").keys(key_to("submit")).keys("city=Oslo Enter s s").sees("ok after");
-    window.keys("4").keys(key_to("crash")).sees("4 of 5 connected");
-    window.keys(key_to("restart")).sees("5 of 5 connected");
-    window.keys(key_to("split")).keys("14|235 Enter").sees("split 14│235");
-    window.keys(key_to("heal")).sees("5 of 5 connected");
+    window.keys("4").keys(key_to("crash")).assert_status(4, "down 1");
+    window.keys(key_to("restart")).assert_status(4, "follower 1");
+    window.keys(key_to("split")).keys("14|235 Enter").sees("split into s1 s4 | s2 s3 s5");
+    window.assert_status(1, "LEADER 1 cut off").keys(key_to("heal")).assert_status(1, "LEADER 1");
     window.keys(key_to("go back")).assert_clock(ClockState::InPast);
     assert!(window.keys(key_to("projector")).app.ui.display.presents());
     TestWindow::of(5).keys(key_to("list")).sees("What a log is for");
-    TestWindow::of(5).keys(&[key_to("next"); 3].join(" ")).sees("s2 leads term 1");
+    TestWindow::of(5).keys(&[key_to("next"); 3].join(" ")).assert_status(2, "LEADER 1");
 }
 
 #[test]
@@ -145,7 +145,8 @@ fn the_window_shows_what_the_guide_quotes() {
     ] {
         check(TestWindow::of(5).keys(keys), heading);
     }
-    TestWindow::of(5).line("new cluster 7; seed 3").sees("7 of 7").sees("seed 3");
-    let mut figure = TestWindow::shipped("figure-7").without_colors();
+    let mut window = TestWindow::of(5);
+    window.line("new cluster 7; seed 3").sees("seed 3").assert_status(7, "follower 0");
+    let mut figure = TestWindow::shipped("figure-7");
     check(figure.keys("n n n n n n 7").sees("6 of 11"), "Watch a log repair");
 }

@@ -1,14 +1,14 @@
 //! A read, step by step, and how a stale answer looks.
 
+use super::store::pane_text;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
-use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
+use granary::tui::state::Pane;
 
 const STORED: &str = "elect s1; settle; submit set x 1; settle";
 
 fn now(window: &mut TestWindow) -> String {
-    in_one_line(&now_lines(&window.frame()).join(" "))
+    pane_text(window, Pane::Now)
 }
 
 /// The presenter view's screen, at a width at which no caption wraps.
@@ -90,7 +90,7 @@ fn a_peek_that_misses_an_acknowledged_write_is_stale_and_w_names_the_write() {
     ] {
         let mut window =
             after(3, &format!("{STORED}; isolate s3; submit {write}; tick 2; peek s3 {key}"));
-        window.sees(status).sees("checks ok");
+        window.sees(status).misses("VIOLATED");
         assert_has(&projected(&mut window), &[&format!("That answer is stale: {name}")]);
         let acknowledged = format!(
             "{name} was acknowledged at tick 2, before the read began, but s3 had not applied it"

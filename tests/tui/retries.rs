@@ -1,16 +1,21 @@
 //! A retried command: how to send it, and how the window shows that it is skipped.
 
 use super::milestones::caption;
+use super::store::pane_text;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
-use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
+use granary::tui::state::Pane;
 
 const OVERWRITTEN: &str = "elect s4; settle; submit tea=hot c7:3; settle; submit tea=cold; settle";
 
 fn now(window: &mut TestWindow) -> String {
-    in_one_line(&now_lines(&window.frame()).join(" "))
+    pane_text(window, Pane::Now)
+}
+
+/// The texts of a server's entries on the screen, with a bar between them.
+fn log_of(window: &mut TestWindow, server: u64) -> String {
+    window.entries_of(server).into_iter().map(|entry| entry.text).collect::<Vec<_>>().join(" | ")
 }
 
 #[track_caller]
@@ -52,12 +57,12 @@ fn a_skipped_write_is_explained_in_every_pane() {
             &now(&mut window),
             &format!("s4 has committed {write}, but skips it. {reason}."),
         );
-        assert_has(&window.row("s4  ★"), &format!("{retry} skipped"));
-        assert!(!window.row("s2  ●").contains("skipped"));
+        assert_has(&log_of(&mut window, 4), &format!("{retry} skipped"));
+        assert!(!log_of(&mut window, 2).contains("skipped"));
         let because = format!("because #4 is {serial}, and {reason}");
         assert_has(&caption(window.keys("V")), &format!("s4 does not apply #4 / {because}"));
         assert_has(&caption(window.keys("n")), "s1, s2, s3 and s5 do not apply #4");
-        assert_has(&window.keys("V").row("s2  ●"), "skipped");
+        assert_has(&log_of(window.keys("V"), 2), "skipped");
     }
 }
 
@@ -72,9 +77,9 @@ fn why_gives_the_reason_for_a_skip() {
 fn only_the_skipped_entry_is_marked_even_after_the_next_command_of_its_client() {
     let line = format!("{OVERWRITTEN}; submit tea=hot c7:3; settle; submit cup=1 c7:4; settle");
     let mut window = after(5, &line).sized(160, 40);
-    assert_has(&window.row("s1  ●"), "c7:3 ▏1✓ tea=cold ▏1✓ tea=hot c7:3 skipped ▏1✓ cup=1 c7:4");
+    assert_has(&log_of(&mut window, 1), "c7:3 | tea=cold | tea=hot c7:3 skipped | cup=1 c7:4");
     window.line("submit get cup c7:4; settle");
-    assert_eq!(window.row("s1  ●").matches("skipped").count(), 1);
+    assert_eq!(log_of(&mut window, 1).matches("skipped").count(), 1);
 }
 
 #[test]
@@ -99,8 +104,8 @@ fn a_server_that_has_installed_a_snapshot_skips_a_retry_from_before_it() {
     window.line("restart s2; tick 20; transfer s4 s2; tick 9; submit tea=hot c7:3").keys("n n");
     assert_eq!((window.leader(), value(&window, "tea").as_str()), (NodeId(2), "cold"));
     assert_has(&now(&mut window), "but skips it. c7's command 3 was already applied at #2.");
-    assert_has(&window.row("s2  ★"), "snapshot");
-    assert_has(&window.row("s2  ★"), "tea=hot c7:3 skipped");
+    assert_has(&log_of(&mut window, 2), "snap");
+    assert_has(&log_of(&mut window, 2), "tea=hot c7:3 skipped");
     window.line("submit cup=1 c7:4; submit cup=2 c9:1; settle").keys("2 Enter");
     window.sees("    session      c7: last command 3, at #2").misses("session      c9");
     window.sees("session        c7: last command 4, at #6");
@@ -176,7 +181,7 @@ fn the_prompt_says_how_a_client_loses_its_answer() {
     }
     assert!(!advice(&mut window, ":", "drop reply from s1 to s2").contains("client"));
     window.line("crash s2; elect s3; settle").line("retry").line("settle");
-    assert_has(&window.row("s3  ★"), "skipped");
+    assert_has(&log_of(&mut window, 3), "skipped");
 }
 
 #[test]

@@ -165,7 +165,7 @@ fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
     let shown = crate::support::terminal_emulator::emulate(written.as_bytes(), (80, 24))
         .screen()
         .contents();
-    assert!(shown.contains("s1  ✗ DOWN") && shows_tick(&shown, 15), "{shown}");
+    assert!(shown.contains("s1 down") && shows_tick(&shown, 15), "{shown}");
     assert!(before > 4.0, "a frame a tick: {before}");
 }
 

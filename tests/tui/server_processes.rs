@@ -35,13 +35,12 @@ fn the_header_names_silent_servers_and_missing_records() {
     let shown = deliver_news(&mut window, 5, News::default()).misses("silent for").shown();
     assert!(shows_clock(&shown, ClockState::Live) && shows_tick(&shown, 25), "{shown}");
     let silent = vec![(NodeId(3), 3)];
-    deliver_news(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 silent for 3 s");
+    deliver_news(&mut window, 1, News { silent, ..News::default() }).sees("s3 silent for 3 s");
     let silent = vec![(NodeId(3), 400), (NodeId(1), 130)];
-    deliver_news(&mut window, 1, News { silent, ..News::default() })
-        .sees("‖ s1 s3 silent for 2 min");
+    deliver_news(&mut window, 1, News { silent, ..News::default() }).sees("s1,3 silent for 2 min");
     let missing = Some((NodeId(2), 4));
     deliver_news(&mut window, 1, News { missing, ..News::default() })
-        .sees("‖ no record of s2 for 4 s");
+        .sees("no record of s2 for 4 s");
     let shown = deliver_news(&mut window, 1, News { is_over: true, ..News::default() }).shown();
     assert_ne!(ShownClock::of(&shown).state, ClockState::Live);
 }
@@ -58,7 +57,8 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
     window.keys("B End").assert_clock(ClockState::InPast).keys("Esc");
     window
         .keys("x")
-        .sees("SIMULATED from tick 22  7 to come")
+        .sees("SIMULATED from tick 22")
+        .sees("7 to come")
         .misses("clock falls behind")
         .misses("clock runs fast");
     window.keys("s s s");

@@ -154,7 +154,7 @@ fn e_follows_the_repair_that_an_answer_announces() {
 fn a_leader_starts_in_the_term_of_its_label() {
     let mut window = TestWindow::of(5);
     window.line("logs S1 (leader, term 8): 1 1 2 / S2: 1 / S3: 1 1");
-    window.keys("Esc").sees("s1 leads term 8");
+    window.keys("Esc").assert_status(1, "LEADER 8");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::support::window::TestWindow;
 fn the_welcome_offers_five_keys_at_every_size() {
     for (width, height) in [(60, 20), (80, 24), (120, 30), (120, 36), (240, 60)] {
         let text = TestWindow::of(5).sized(width, height).reading_column();
-        let expected = "There is no leader yet. Each bar is an election timer. When one runs out, an election \
+        let expected = "There is no leader yet. When a timer runs out, an election \
             begins. s2 is due first, in 12 ticks. space watch the election t start one, and step \
             with e n go to the next milestone L learn Raft, or see a log repaired ? all keys, or ask a question";
         assert!(text.ends_with(expected), "{text}");
@@ -17,10 +17,8 @@ fn the_welcome_offers_five_keys_at_every_size() {
 fn the_welcome_stays_true_without_timers_and_with_pre_votes() {
     let mut window = TestWindow::of(3);
     window.line("new set election off").sees("No election timer runs.").sees("start an election");
-    window.misses("Each bar").misses("watch the election").misses("is due first");
+    window.misses("When a timer").misses("watch the election").misses("is due first");
     window.line("new set prevote on").sees("asks whether it could win");
-    TestWindow::of(9).sized(60, 20).misses("Each bar");
-    TestWindow::of(1).sized(40, 30).sees("has an election timer").misses("Each bar");
 }
 
 #[test]
@@ -41,5 +39,5 @@ fn the_first_page_of_the_help_has_what_the_welcome_leaves_out() {
     for words in ["crash the", "split the", ":chaos", "your own logs", ":textbook"] {
         window.sees(words);
     }
-    window.click_on(":chaos").keys("Enter Enter").sees("CHAOS");
+    window.click_on(":chaos").keys("Enter Enter").sees("chaos is on");
 }

@@ -37,8 +37,7 @@ pub(crate) struct Pointer {
     pub(crate) indexes: Option<RangeInclusive<Index>>,
     /// The words that follow the names and their indexes. May be empty.
     pub(crate) tag: String,
-    /// The label to show beside each of the servers. It refers to the whole group, because the phrase may not be true
-    /// of any single server.
+    /// The whole phrase, to show beside the first of the servers.
     pub(crate) label: String,
     /// The part of the phrase after the names.
     pub(crate) after_names: String,
@@ -153,14 +152,12 @@ impl Pointer {
         let words = words.trim_start_matches([' ', ',', ':']);
         let indexes = words.match_indices('#').find_map(|(at, _)| split_indexes(&words[at..]));
         let tag = split_indexes(words).map_or(words, |(_, after)| after.trim_start());
-        let is_about_entries = servers.len() > 1 && words.starts_with('#');
-        let label = if is_about_entries { format!("their {words}") } else { phrase.to_owned() };
         Some(Self {
             phrase: start..start + phrase.len(),
             servers,
             indexes: indexes.map(|(indexes, _)| indexes),
             tag: tag.to_owned(),
-            label,
+            label: phrase.to_owned(),
             after_names: words.to_owned(),
         })
     }

@@ -2,6 +2,7 @@
 
 use super::recording::{cast, frames_so_far, picture};
 use super::slides;
+use crate::raft::ids::Index;
 use crate::session::given_state;
 use crate::session::simulation::RunAhead;
 use crate::tui::cluster_panes::logs::slide;
@@ -19,7 +20,7 @@ impl App {
         self.preferences.theme.palette = palette;
         let view = self.view();
         let picture = match given_state::own_logs(&self.simulation) {
-            Some(logs) => of_given_logs(logs),
+            Some(logs) => of_given_logs(logs, Index(logs.assumed_entries)),
             None => view.picture(slide::SCOPE),
         };
         slide::of(&picture, view.shortener()).to_svg(DefaultColors::of(palette))

@@ -1,12 +1,12 @@
 //! Renders a frame: settles an [`App`], lays out the screen, and draws it.
 
-use crate::tui::features::presenter::scenes;
+use crate::tui::cluster_panes::logs;
 use crate::tui::features::prompt::{self, completion};
 use crate::tui::features::stepping;
 use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
-use crate::tui::screen::presenter;
+
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::print::line;
@@ -39,15 +39,9 @@ impl App {
         prompt::update_preview(self);
         stepping::refresh_past_steps(self);
         let open_play = self.simulation.play().map(|(open, _)| open);
-        self.frame.reserve_log_space(open_play, self.ui.display.presents());
+        self.frame.reserve_for_play(open_play, self.ui.display.presents());
         self.frame.set_minute(self.ui.presenter.minute_at(self.now).map(|(minute, _)| minute));
-        // The scene depends on the layout, so the last frame's must not influence it.
-        self.frame.set_scene(None);
         self.frame.set_layout(self.view().arrange(size));
-        scenes::refresh(self);
-        if self.view().shows_presenter(self.frame.layout()) {
-            self.frame.cover_now_pane();
-        }
         self.remove_outdated_status();
         let width = self.frame.layout().area.width;
         self.frame.make_room_for_status(status_line::extra_height(&self.view(), width));
@@ -67,7 +61,7 @@ impl App {
 
     /// Whether the presenter view on the screen offers to zoom in on a conflict.
     pub(crate) fn offers_zoom_on_logs(&self) -> bool {
-        presenter::offers_zoom(&self.view(), self.frame.layout())
+        logs::offers_zoom(&self.view())
     }
 
     fn remove_outdated_status(&mut self) {

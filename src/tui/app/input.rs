@@ -91,6 +91,7 @@ impl App {
             return;
         }
         self.ui.stepping.close_last_step();
+        self.ui.display.set_tight(false);
         role_play::end(self);
     }
 

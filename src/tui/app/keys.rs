@@ -19,7 +19,7 @@ const ESC: Key = Key::plain(KeyCode::Esc);
 enum KeyMeaning {
     /// Its binding is available.
     Run(ResolvedKey),
-    /// It acts on a message, but none is selected. The message at this row of the Network pane is the best candidate.
+    /// It acts on a message, but none is selected. The message at this row of the Messages pane is the best candidate.
     ProposeMessage { row: usize },
     /// It is Esc, and nothing is open. It stops the pending work, or else is refused for this reason.
     StopWork(&'static str),

@@ -145,7 +145,7 @@ impl App {
         let Some((pane, target)) = panes::hit(&self.view(), self.frame.layout(), position) else {
             return;
         };
-        if pane.is_fixed() {
+        if pane.can_have_focus() {
             self.ui.selection.focus_pane(pane);
             self.ui.selection.set_text_focused(false);
         }
@@ -161,6 +161,10 @@ impl App {
                 selection::move_cursor_to_entry(self, pane, index);
             }
             Some(Target::Row(row)) => selection::move_cursor_to_row(self, pane, row),
+            Some(Target::Message(row)) => {
+                self.ui.selection.focus_pane(Pane::Network);
+                selection::move_cursor_to_row(self, Pane::Network, row);
+            }
             Some(Target::Moment(tick)) => {
                 role_play::leave_question(self);
                 time_travel::go_to_tick(self, tick);
@@ -178,10 +182,7 @@ impl App {
             return;
         }
         if self.ui.pane_in_use().is_fixed() {
-            let hovered = match self.view().list_beside_ring(self.frame.layout()) {
-                Some(list) if list.contains(position) => Some(Pane::Network),
-                _ => self.frame.layout().pane_at(position).map(|placed| placed.pane),
-            };
+            let hovered = self.frame.layout().pane_at(position).map(|placed| placed.pane);
             let Some(pane) = hovered.filter(|pane| pane.can_have_focus()) else { return };
             self.ui.selection.focus_pane(pane);
         }

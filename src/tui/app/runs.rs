@@ -56,7 +56,7 @@ impl App {
         // Set up the new run's UI state exactly as in a new window.
         let Self { simulation, mut ui, .. } = Self::new(simulation);
         ui.display.set_presenting(self.ui.display.presents());
-        ui.presenter.choose_scene(self.ui.presenter.chosen_scene());
+
         ui.prompt.inherit_textbook_mode(&self.ui.prompt);
         self.simulation.stop();
         self.ui.prompt.close();

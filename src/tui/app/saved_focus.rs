@@ -1,7 +1,7 @@
 //! Converts the selection and the focus to and from the words that a session file stores.
 
 use crate::sim::play::names::node_word;
-use crate::tui::state::{App, DiagramChoice, Pane, Scene};
+use crate::tui::state::{App, DiagramChoice, Pane};
 use std::fmt::Write;
 
 /// What a session file calls each pane that can have the focus. These names must stay when a pane's title changes.
@@ -20,11 +20,7 @@ const PRESENTER_VIEW: &str = "large";
 const DIAGRAM_SHOWN: &str = "more";
 const DIAGRAM_HIDDEN: &str = "less";
 const STATES_DIAGRAM: &str = "states";
-const SCENES: [(Scene, &str); 3] = [
-    (Scene::Overview, "scene=overview"),
-    (Scene::Election, "scene=election"),
-    (Scene::Repair, "scene=repair"),
-];
+const RING_DIAGRAM: &str = "ring";
 const ANSWERS_HIDDEN: &str = "guess";
 /// The prefix of a lecture's minute.
 const MINUTE: &str = "minute=";
@@ -48,12 +44,12 @@ impl App {
             (ui.display.presents(), PRESENTER_VIEW),
             (ui.what_if.has_hidden_answers(), ANSWERS_HIDDEN),
             (ui.display.diagram() == DiagramChoice::Shown(Pane::States), STATES_DIAGRAM),
-            (ui.display.diagram().chosen().is_some(), DIAGRAM_SHOWN),
+            (ui.display.diagram() == DiagramChoice::Shown(Pane::Ring), RING_DIAGRAM),
+            (ui.display.diagram().chosen().is_some_and(|pane| pane != Pane::Ring), DIAGRAM_SHOWN),
             (ui.display.diagram() == DiagramChoice::Hidden, DIAGRAM_HIDDEN),
         ];
-        let scenes = SCENES.map(|(scene, word)| (ui.presenter.chosen_scene() == Some(scene), word));
         let panes = STORED_PANES.map(|(pane, name)| (ui.selection.focused_pane() == pane, name));
-        for (is_set, word) in flags.into_iter().chain(scenes).chain(panes) {
+        for (is_set, word) in flags.into_iter().chain(panes) {
             if is_set {
                 words.push(' ');
                 words.push_str(word);
@@ -72,9 +68,6 @@ impl App {
         ui.selection.set_follows_leader(words.contains(&FOLLOWS_LEADER));
         ui.causes.set_follows_newest(words.contains(&FOLLOWS_NEWEST));
         ui.display.set_presenting(words.contains(&PRESENTER_VIEW));
-        ui.presenter.choose_scene(
-            SCENES.into_iter().find(|(_, word)| words.contains(word)).map(|(scene, _)| scene),
-        );
         self.preferences.hides_log_answers |= words.contains(&ANSWERS_HIDDEN);
         let minute = words.iter().find_map(|word| word.strip_prefix(MINUTE)?.parse().ok());
         if let Some(minute) = minute {
@@ -101,6 +94,8 @@ impl App {
         let focus_needs_diagram = [diagram, Pane::Server].contains(&ui.selection.focused_pane());
         ui.display.set_diagram(if focus_needs_diagram || words.contains(&DIAGRAM_SHOWN) {
             DiagramChoice::Shown(diagram)
+        } else if words.contains(&RING_DIAGRAM) {
+            DiagramChoice::Shown(Pane::Ring)
         } else if words.contains(&DIAGRAM_HIDDEN) {
             DiagramChoice::Hidden
         } else {

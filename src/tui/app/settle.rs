@@ -24,6 +24,9 @@ impl App {
         questions::refresh(self);
         stepping::follow_run(self);
         answers::update(self);
+        if self.ui.clock.is_running() {
+            self.ui.display.set_tight(false);
+        }
     }
 
     /// Records that the user has changed something that no frame has shown yet.

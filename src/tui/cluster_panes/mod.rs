@@ -1,8 +1,8 @@
 //! The panes that show the cluster. They depend on no feature, and drawing changes nothing but the buffer.
 //!
-//! Begin with [`server`], which is the shortest, and then read [`logs`] or [`network`]. Those three have a fixed
-//! position, as do [`time`], [`states`], [`now`], [`why`] and [`store`]. [`details`] and [`members`] open as overlays.
-//! [`role`] draws a server's role for several panes. [`crate::tui::features`] has the steps for adding a pane.
+//! Begin with [`server`], which is the shortest, and then read [`logs`], which has the rows of the servers. Those two have a
+//! fixed position, as do [`messages`], [`ring`], [`time`], [`states`], [`now`], [`why`], [`store`] and [`variables`].
+//! [`details`] and [`members`] open as overlays. [`crate::tui::features`] has the steps for adding a pane.
 //!
 //! A pane is defined by a [`PaneRow`](crate::tui::view_model::PaneRow). A text pane is a
 //! [`Sheet`](crate::tui::view_model::sheet::Sheet), and all sheets are drawn alike. A graphical pane draws itself with
@@ -20,11 +20,12 @@
 pub mod details;
 pub mod logs;
 pub mod members;
-pub mod network;
+pub mod messages;
 pub(crate) mod now;
-pub(crate) mod role;
+pub(crate) mod ring;
 pub(crate) mod server;
 pub(crate) mod states;
 pub mod store;
 pub(crate) mod time;
+pub(crate) mod variables;
 pub mod why;

@@ -1,45 +1,35 @@
-//! The window's short wordings of refusals: [`log_behind_notes`] for the Logs pane, and
-//! [`refused_request_status`] for the lists of client requests.
+//! Refusals in the window: [`refusals_for_log`] finds refused votes for the rows, and [`refused_request_status`] words
+//! refused requests for the lists of client requests.
 //!
-//! Keep them consistent with the full wordings in [`crate::raft::node::event`] and [`crate::sim::cluster::event`]. The
-//! Logs pane's wording of a failed consistency check is in `view_model/log_check.rs`.
+//! Keep the short wordings consistent with the full ones in [`crate::raft::node::event`] and [`crate::sim::cluster::event`]. The
+//! rows' wording of a failed consistency check is in `toolkit/picture/fit/log_remarks.rs`.
 
-use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::{ChangeDenial, VoteDenial};
-use crate::raft::text::join_with;
+
 use crate::session::Simulation;
-use crate::sim::cluster::NodeView;
+
 use crate::sim::cluster::event::{Fact, Refusal};
 
 /// The most events that are searched for the refusals of an election.
 const EVENTS_SEARCHED_MAX: usize = 256;
 
-/// Returns a note for each voter that has refused a candidate whose log is behind, while the election is undecided.
-/// Each note has several wordings, longest first.
-pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<String>)> {
+/// Each voter that has refused a candidate because its log is behind, with that candidate, while the election is undecided.
+pub(crate) fn refusals_for_log(simulation: &Simulation) -> Vec<(NodeId, NodeId)> {
     let Some(election) = simulation.explainer().undecided_election() else { return Vec::new() };
+    let is_in_term = |id: &NodeId| {
+        simulation.view().node(*id).is_some_and(|node| node.hard_state().term == election.term)
+    };
     let newest_first = simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
-    let refusals: Vec<_> = newest_first
+    newest_first
         .filter_map(|event| match event.fact {
             Fact::Node(Event::VoteDenied {
                 to, term, why: VoteDenial::LogBehind { .. }, ..
-            }) if term == election.term => Some((event.node?, to)),
+            }) if term == election.term => Some((event.node.filter(is_in_term)?, to)),
             _ => None,
         })
-        .collect();
-    let note = |node: NodeView<'_>| {
-        let own_refusals = refusals.iter().filter(|(voter, _)| *voter == node.id());
-        let refused: NodeSet = own_refusals.map(|(_, candidate)| *candidate).collect();
-        let refusal = format!("refused {}", join_with("and", refused.iter()));
-        let reason =
-            if refused.len() == 1 { "whose log is behind" } else { "whose logs are behind" };
-        let sentence = format!("{} {refusal}, {reason}", node.id());
-        let wordings = vec![sentence, refusal, format!("no to {}", refused.listed())];
-        let is_current = !refused.is_empty() && node.hard_state().term == election.term;
-        is_current.then_some((node.id(), wordings))
-    };
-    simulation.view().nodes().filter_map(note).collect()
+        .collect()
 }
 
 /// Describes a refused client request in the past tense, because its status stays on screen while the cluster moves on.

@@ -10,14 +10,14 @@ use super::pasted_keys::PastedKeys;
 use crate::session::course::lookup::hidden_file_notice;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
-use crate::tui::cluster_panes::network::regions::Regions;
+
 use crate::tui::features::saving::replacing::Loss;
 use crate::tui::features::saving::{self, ExportError, copying};
 use crate::tui::features::what_if::editor;
 use crate::tui::features::{lesson, role_play};
 use crate::tui::screen::draw;
-use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
-use crate::tui::state::tick_clock::{TickClock, is_readable};
+use crate::tui::state::glide::{Glide, ScenePacer, newest_message};
+use crate::tui::state::tick_clock::TickClock;
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::pace::{
@@ -91,7 +91,6 @@ pub struct Window<D> {
     animation: Option<ScenePacer>,
     /// The latest animation of messages while the clock is paused. It may have finished.
     glide: Option<Glide>,
-    seating: Seating,
     /// When the user requested the current or most recent work, in microseconds.
     work_requested_at: u64,
     redraw: Redraw,
@@ -126,7 +125,7 @@ impl<D: Device> Window<D> {
             step_batch: BatchSizer::default(),
             animation: None,
             glide: None,
-            seating: Seating::default(),
+
             work_requested_at: now,
             pasted_keys: PastedKeys::default(),
             redraw: Redraw::AfterInput { since: now },
@@ -480,13 +479,6 @@ impl<D: Device> Window<D> {
             view.clock = self.tick_clock.reading(self.app.now, view.preferences);
         } else if view.preferences.has_motion() {
             view.glide = self.glide.as_ref().map(|glide| (glide, self.app.now));
-        }
-        let reseating = self.seating.update(self.app.now, Regions::of(&view).order);
-        let preferences = view.preferences;
-        if preferences.has_motion()
-            && (!view.ui.clock.is_running() || is_readable(preferences.speed()))
-        {
-            view.reseating = reseating;
         }
         let has_motion = draw::has_motion(&view, layout);
         self.device.paint(|buffer| {

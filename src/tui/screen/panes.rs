@@ -1,9 +1,11 @@
 //! The table of all panes. This module uses it to draw them, and to find the target of a click.
 
 use super::bars::{footer, status_line};
-use super::reading_column;
-use crate::tui::cluster_panes::network::{self, messages};
-use crate::tui::cluster_panes::{details, logs, now, server, states, store, time, why};
+use super::{presenter, reading_column};
+
+use crate::tui::cluster_panes::{
+    details, logs, messages, now, ring, server, states, store, time, variables, why,
+};
 use crate::tui::features::{
     alarm, branches, help, lesson, lesson_list, menu, role_play, rules, what_if,
 };
@@ -17,20 +19,21 @@ use crate::tui::view_model::sheet::{self, Sheet};
 use crate::tui::view_model::{PaneRow, Target, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use std::borrow::Cow;
+
 use strum::EnumCount;
 
 /// Every pane, in the order of [`Pane`].
 pub static PANES: [PaneRow; Pane::COUNT] = [
     logs::PANE,
-    network::PANE,
+    messages::PANE,
     time::PANE,
     states::PANE,
     why::PANE,
     server::PANE,
     store::PANE,
     now::PANE,
-    store::band::PANE,
+    ring::PANE,
+    variables::PANE,
     lesson::draw::PANE,
     role_play::draw::PANE,
     what_if::draw::PANE,
@@ -63,31 +66,30 @@ impl Pane {
     }
 }
 
-/// Draws the fixed panes with their headings, the reading column, and the list of messages if it is beside the ring.
+/// Draws the status line, the fixed panes with their headings, and the reading column.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
-    let list = view.list_beside_ring(layout);
-    let mut layout = Cow::Borrowed(layout);
-    if let Some(list) = list {
-        messages::draw_beside_ring(view, now::caption_of_list(view, &layout), list, buffer);
-        layout.to_mut().make_room_for(list);
+    // If the Logs pane is shown, it draws the status line itself, because that line explains the marks in its rows.
+    if layout.place(Pane::Logs).is_none() {
+        logs::draw_status_alone(view, layout, buffer);
     }
     for pane_place in &layout.places {
-        draw_fixed_pane(view, &layout, pane_place, buffer);
+        draw_fixed_pane(view, layout, pane_place, buffer);
     }
-    if let Some(area) = layout.reading_area {
-        draw_reading_column(view, area, buffer);
+    match layout.reading_area {
+        Some(_) if has_presenter_text(view, layout) => presenter::draw(view, layout, buffer),
+        Some(area) => draw_reading_column(view, area, buffer),
+        None => {}
     }
-    draw_edges(view, &layout, list, buffer);
+    draw_edges(view, layout, buffer);
 }
 
-fn draw_edges(view: &View<'_>, layout: &Layout, list: Option<Rect>, buffer: &mut Buffer) {
-    let mut areas: Vec<_> = layout
-        .places
-        .iter()
-        .map(|placed| placed.area)
-        .chain(layout.reading_area)
-        .chain(list)
-        .collect();
+fn has_presenter_text(view: &View<'_>, layout: &Layout) -> bool {
+    view.shows_presenter(layout) && view.ui.shown_answers().is_none()
+}
+
+fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    let mut areas: Vec<_> =
+        layout.places.iter().map(|placed| placed.area).chain(layout.reading_area).collect();
     // Completions cover the Now and Why panes, with the heading between them.
     if view.ui.prompt.get().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         areas.retain(|area| !area.intersects(layout.completions));
@@ -126,6 +128,9 @@ fn shows_focus(ui: &Ui, pane: Pane) -> bool {
     if pane == Pane::Logs && !ui.selection.is_on_entry() {
         return false;
     }
+    if ui.delivery.receiver().is_some() {
+        return pane == Pane::Network;
+    }
     let receives_keys = matches!(ui.top_pane(), None | Some(Pane::Text)) && !ui.is_on_text();
     ui.selection.focused_pane() == pane && receives_keys
 }
@@ -148,15 +153,8 @@ fn draw_reading_column(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 
 /// The cell of the marker beside the selected row, in the pane that gets the keys. `frame` must be drawn from `view`.
 pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> Option<Position> {
-    let is_covered = view.shows_presenter(layout) && view.ui.shown_answers().is_none();
-    if is_covered || view.is_typing() || view.ui.is_on_text() {
+    if has_presenter_text(view, layout) || view.is_typing() || view.ui.is_on_text() {
         return None;
-    }
-    if let Some(list) =
-        view.list_beside_ring(layout).filter(|_| view.ui.delivery.receiver().is_none())
-    {
-        let left_edge = Rect { width: 1, ..below_heading(list) };
-        return view.theme.selection_markers(frame, left_edge).next();
     }
     let (pane, area) = match view.ui.top_pane() {
         None | Some(Pane::Text) => {
@@ -164,9 +162,15 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
         }
         Some(pane) => (pane, below_heading(layout.reading_area?)),
     };
+    if pane == Pane::Logs
+        && let Some(rows) = logs::placed_rows(view, layout)
+    {
+        let (_, name) = rows.names().find(|(server, _)| view.is_selected(*server))?;
+        return Some(Position::new(name.x - 1, name.y));
+    }
     let markers = || view.theme.selection_markers(frame, area);
-    // The marker is at the left edge, unless a list has several columns. Network also marks the selected server's card.
-    let at_edge = markers().find(|marker| marker.x == area.x && pane != Pane::Network);
+    // The marker is at the left edge, unless a list has several columns.
+    let at_edge = markers().find(|marker| marker.x == area.x);
     let row = Target::Row(view.ui.pane_scroll(pane).cursor);
     at_edge
         .or_else(|| markers().find(|marker| pane.row().target_at(view, area, *marker) == Some(row)))
@@ -185,12 +189,6 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> V
     if view.is_typing() || is_covered(view, layout, position) {
         return footer::keys_at(view, layout, position);
     }
-    if let Some(key) = messages::key_at(view, layout, position) {
-        return vec![key];
-    }
-    if view.shows_presenter(layout) {
-        return Vec::new();
-    }
     if let Some((sheet, area)) = sheet_at(view, layout, position) {
         return Vec::from_iter(sheet.key_at(view, area, position));
     }
@@ -205,8 +203,11 @@ pub(crate) fn sheet_at(
     position: Position,
 ) -> Option<(Sheet, Rect)> {
     let area = below_heading(layout.reading_area?);
-    let is_hidden = view.shows_presenter(layout) && view.ui.shown_answers().is_none();
-    if !area.contains(position) || is_hidden || is_covered(view, layout, position) {
+
+    if !area.contains(position)
+        || has_presenter_text(view, layout)
+        || is_covered(view, layout, position)
+    {
         return None;
     }
     let sheet = match view.ui.top_pane() {
@@ -222,21 +223,17 @@ pub(crate) fn hit(
     layout: &Layout,
     position: Position,
 ) -> Option<(Pane, Option<Target>)> {
-    // The presenter view has a different layout, and ignores clicks.
-    if (view.shows_presenter(layout) && !view.ui.display.is_zoomed())
-        || is_covered(view, layout, position)
-    {
+    if is_covered(view, layout, position) {
         return None;
     }
-    if let Some(list) = view.list_beside_ring(layout).filter(|list| list.contains(position)) {
-        let rows = Some(below_heading(list)).filter(|rows| rows.contains(position));
-        let row = rows.and_then(|rows| messages::hit(view, rows, position));
-        return Some((Pane::Network, row.map(Target::Row)));
-    }
     let (pane, area) = match layout.reading_area {
-        Some(area) if area.contains(position) => (view.ui.top_pane()?, area),
+        Some(area) if area.contains(position) => {
+            (view.ui.top_pane().filter(|_| !has_presenter_text(view, layout))?, area)
+        }
         _ => {
-            let pane_place = layout.pane_at(position).filter(|it| it.pane.can_have_focus())?;
+            let pane_place = layout
+                .pane_at(position)
+                .filter(|it| it.pane.can_have_focus() || it.pane == Pane::Ring)?;
             (pane_place.pane, pane_place.area)
         }
     };

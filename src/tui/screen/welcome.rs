@@ -2,7 +2,7 @@
 
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
-use crate::tui::state::layout::SizeClass;
+
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{View, words};
@@ -41,24 +41,12 @@ pub(crate) fn welcome(view: &View<'_>) -> Sheet {
 }
 
 fn explain_timers(view: &View<'_>) -> String {
-    // The Network pane omits the timer bars if there are too many servers for the window.
-    let servers_with_bars_max = match view.frame.size_class() {
-        SizeClass::TooSmall | SizeClass::Tiny => 0,
-        SizeClass::Small => 5,
-        _ => 9,
-    };
-    let has_bars = view.cluster.node_count() <= servers_with_bars_max;
-    let timers = if has_bars {
-        "Each bar is an election timer."
-    } else {
-        "Each server has an election timer."
-    };
     let effect = if view.cluster.setup().node.prevote {
         "its server asks whether it could win"
     } else {
         "an election begins"
     };
-    format!("{timers} When one runs out, {effect}.")
+    format!("When a timer runs out, {effect}.")
 }
 
 /// Names the servers whose timers run out first. `None` if no timer runs.

@@ -19,7 +19,7 @@ pub(crate) struct Cursors {
     skipped_heading: Option<(Pane, usize)>,
 }
 
-/// The message that the Network pane's cursor was last seen on, and its row then.
+/// The message that the Messages pane's cursor was last seen on, and its row then.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct MessageAnchor {
     number: MessageNumber,
@@ -74,7 +74,7 @@ impl Cursors {
         &mut self.default_sheet
     }
 
-    /// Keeps the Network pane's cursor on its message when the list is reordered. If the message is no longer in flight,
+    /// Keeps the Messages pane's cursor on its message when the list is reordered. If the message is no longer in flight,
     /// the cursor stays on its row, so that a repeated key works through the list. After a drop, it stays with `server`'s
     /// messages.
     pub(crate) fn track_message(&mut self, simulation: &Simulation, focus: Pane, server: NodeId) {

@@ -7,6 +7,7 @@ use super::{Medium, Pane};
 pub struct Display {
     screen: Screen,
     shows_stores: bool,
+    is_tight: bool,
     diagram: DiagramChoice,
     medium: Medium,
 }
@@ -61,7 +62,16 @@ impl Display {
         self.screen = if self.presents() { Screen::Presenter } else { Screen::Panes };
     }
 
-    /// Whether the Store pane replaces the Time and Why panes.
+    /// Whether the rows give their blank lines to the reports on steps. This lasts until `Esc`, or until the clock runs.
+    pub(crate) fn is_tight(&self) -> bool {
+        self.is_tight
+    }
+
+    pub(crate) fn set_tight(&mut self, is_tight: bool) {
+        self.is_tight = is_tight;
+    }
+
+    /// Whether the Store pane replaces the Now and Why panes.
     pub fn shows_stores(&self) -> bool {
         self.shows_stores
     }
@@ -89,7 +99,7 @@ impl Display {
     }
 }
 
-/// Which diagram the user wants to see above the Why pane.
+/// Which diagram the user wants to see: Ring, Time or States.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum DiagramChoice {
     /// The user has not chosen, so the size of the screen decides.
@@ -100,10 +110,11 @@ pub(crate) enum DiagramChoice {
 }
 
 impl DiagramChoice {
-    /// The choice that follows the diagram on the screen: Time, then States, then neither.
-    pub(crate) fn after(shown: Option<Pane>) -> Self {
-        match shown {
-            None => Self::Shown(Pane::Time),
+    /// The next choice: Ring, Time, States, and then none.
+    pub(crate) fn next(self) -> Self {
+        match self.chosen() {
+            None => Self::Shown(Pane::Ring),
+            Some(Pane::Ring) => Self::Shown(Pane::Time),
             Some(Pane::Time) => Self::Shown(Pane::States),
             Some(_) => Self::Hidden,
         }
@@ -114,9 +125,9 @@ impl DiagramChoice {
         if let Self::Shown(pane) = self { Some(pane) } else { None }
     }
 
-    /// The diagram to show. By default that is Time, on a large screen and outside lessons.
-    pub(crate) fn shown(self, size_class: SizeClass, is_lesson: bool) -> Option<Pane> {
-        let shows_default = self == Self::Automatic && size_class >= SizeClass::Wide && !is_lesson;
+    /// The diagram to show. By default that is Time, on a large screen and outside plays with pages.
+    pub(crate) fn shown(self, size_class: SizeClass, has_pages: bool) -> Option<Pane> {
+        let shows_default = self == Self::Automatic && size_class >= SizeClass::Wide && !has_pages;
         if shows_default { Some(Pane::Time) } else { self.chosen() }
     }
 }

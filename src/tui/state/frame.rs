@@ -3,7 +3,7 @@
 
 use super::cursors::Cursors;
 use super::layout::{Layout, SizeClass};
-use super::{LogSpace, Pane, Scene};
+use super::{Pane, PlayNeeds};
 use crate::session::OpenPlay;
 use crate::session::course::lecture::chapters;
 use crate::tui::features::stepping::state::PastSteps;
@@ -14,28 +14,16 @@ pub(crate) struct Frame {
     /// In cells. `None` until the event loop has reported it.
     screen_size: Option<(u16, u16)>,
     layout: Layout,
-    areas: PaneAreas,
-    log_space: LogSpace,
-    /// The name of the play for which `log_space` was computed.
-    log_space_of: Option<String>,
+    /// The area of the Now pane below its heading, before a long status line covers any of it.
+    now_area: Rect,
+    play_needs: PlayNeeds,
+    /// The name of the play for which `play_needs` was computed.
+    play_needs_of: Option<String>,
     minute: Option<u64>,
-    scene: Option<Scene>,
+
     pub(crate) past_steps: PastSteps,
     /// The cursors before this frame clamped them, if it was prepared in the middle of a command.
     unclamped_cursors: Option<Box<Cursors>>,
-}
-
-/// What the panes need to know about the layout, before a long status line covers any of them.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct PaneAreas {
-    /// The frame has the Store pane, so the logs need no strip for the stores.
-    pub(crate) has_store_pane: bool,
-    /// See [`Layout::has_band`].
-    pub(crate) has_band: bool,
-    /// The area of the Now pane, below its heading. Empty if the frame does not have that pane.
-    pub(crate) now_area: Rect,
-    /// The area of the server table, below its titles.
-    pub(crate) logs_area: Rect,
 }
 
 impl Frame {
@@ -53,27 +41,23 @@ impl Frame {
         (self.layout.area.width, self.layout.area.height)
     }
 
-    pub(crate) fn areas(&self) -> &PaneAreas {
-        &self.areas
+    /// Empty if the frame has no Now pane.
+    pub(crate) fn now_area(&self) -> Rect {
+        self.now_area
     }
 
     pub(crate) fn size_class(&self) -> SizeClass {
         self.screen_size.map(|(width, height)| SizeClass::of(width, height)).unwrap_or_default()
     }
 
-    /// The space reserved for the logs of the open play.
-    pub(crate) fn log_space(&self) -> &LogSpace {
-        &self.log_space
+    /// What is reserved for the open play.
+    pub(crate) fn play_needs(&self) -> &PlayNeeds {
+        &self.play_needs
     }
 
     /// The lecture's current minute. `None` until the lecturer first turns a page.
     pub(crate) fn minute(&self) -> Option<u64> {
         self.minute
-    }
-
-    /// `None` if the presenter view is off or covered, or shows only the logs.
-    pub(crate) fn scene(&self) -> Option<Scene> {
-        self.scene
     }
 
     /// Forgets what was computed from the previous run. The layout stays, because it is still on the screen.
@@ -88,31 +72,21 @@ impl Frame {
     }
 
     pub(crate) fn set_layout(&mut self, layout: Layout) {
-        self.areas = PaneAreas {
-            has_store_pane: layout.place(Pane::Store).is_some(),
-            has_band: layout.has_band,
-            now_area: layout.inner(Pane::Now),
-            logs_area: layout.inner(Pane::Logs),
-        };
+        self.now_area = layout.inner(Pane::Now);
         self.layout = layout;
-    }
-
-    /// Records that the presenter view covers the Now pane.
-    pub(crate) fn cover_now_pane(&mut self) {
-        self.areas.now_area = Rect::ZERO;
     }
 
     pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
         self.layout.make_room_for_status(extra_height);
     }
 
-    pub(crate) fn reserve_log_space(&mut self, open: Option<&OpenPlay>, presents: bool) {
-        if open.map(|open| &open.name) != self.log_space_of.as_ref() {
-            self.log_space = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
-            self.log_space_of = open.map(|open| open.name.clone());
+    pub(crate) fn reserve_for_play(&mut self, open: Option<&OpenPlay>, presents: bool) {
+        if open.map(|open| &open.name) != self.play_needs_of.as_ref() {
+            self.play_needs = open.map(|open| PlayNeeds::of(&open.play)).unwrap_or_default();
+            self.play_needs_of = open.map(|open| open.name.clone());
         }
         // Outside the presenter view, a lecture is shown like any other play.
-        self.log_space.is_lecture =
+        self.play_needs.is_lecture =
             presents && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 
@@ -126,9 +100,5 @@ impl Frame {
 
     pub(crate) fn set_minute(&mut self, minute: Option<u64>) {
         self.minute = minute;
-    }
-
-    pub(crate) fn set_scene(&mut self, scene: Option<Scene>) {
-        self.scene = scene;
     }
 }

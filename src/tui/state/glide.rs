@@ -1,9 +1,8 @@
 //! Animations while the clock is paused. New messages glide away from their senders after a manual step, and a play
-//! shows a series of scenes before its next page. Servers glide too, when a partition reorders the ring.
+//! shows a series of scenes before its next page.
 //!
 //! Animations affect only the timing of steps, never their results. Times are in microseconds.
 
-use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageNumber;
 use crate::session::Simulation;
 use crate::session::scenes::{PlayPoint, Scene, SceneKind, scenes_to_text};
@@ -11,7 +10,6 @@ use crate::sim::cluster::ClusterView;
 use std::collections::VecDeque;
 
 const STEP_TIME: u64 = 330_000;
-const RESEATING_TIME: u64 = 400_000;
 const WAVE_TIME: u64 = 600_000;
 const FAULT_TIME: u64 = 500_000;
 const TICK_TIME: u64 = 60_000;
@@ -59,29 +57,6 @@ impl Glide {
         let to = if self.delivers(message) { 1.0 } else { resting };
         let elapsed = now.saturating_sub(self.start) as f64 / (self.end - self.start).max(1) as f64;
         if elapsed >= 1.0 { to } else { from + (to - from) * elapsed }
-    }
-}
-
-/// The order of the servers on the ring, and its last change.
-#[derive(Default)]
-pub(crate) struct Seating {
-    previous: Vec<NodeId>,
-    current: Vec<NodeId>,
-    changed_at: u64,
-}
-
-impl Seating {
-    /// Records the order for the next frame. While the servers are moving to their new seats, returns the previous
-    /// order and the animation's progress, from 0 to 1.
-    #[expect(clippy::cast_precision_loss, reason = "a glide lasts less than a second")]
-    pub(crate) fn update(&mut self, now: u64, order: Vec<NodeId>) -> Option<(&[NodeId], f64)> {
-        if order != self.current {
-            self.previous = std::mem::replace(&mut self.current, order);
-            self.changed_at = now;
-        }
-        let elapsed = now.saturating_sub(self.changed_at);
-        let is_moving = elapsed < RESEATING_TIME && self.previous.len() == self.current.len();
-        is_moving.then(|| (&self.previous[..], elapsed as f64 / RESEATING_TIME as f64))
     }
 }
 

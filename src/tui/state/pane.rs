@@ -9,7 +9,7 @@ pub enum Pane {
     /// The servers and their logs, one column per index.
     #[default]
     Logs,
-    /// Connectivity, and the messages in flight.
+    /// The Messages pane, which lists those in flight. It is on the screen only while it has the focus, or after `<`.
     Network,
     /// The time diagram: who led when.
     Time,
@@ -23,8 +23,10 @@ pub enum Pane {
     Store,
     /// What the cluster is doing, and which keys to try.
     Now,
-    /// The stores in three rows, in a window that has no room for [`Self::Store`].
-    StoreBand,
+    /// The servers on a circle, with the links between them.
+    Ring,
+    /// The variables of Figure 2 that the rows do not show.
+    Variables,
     /// The play's current text.
     Text,
     /// The questions of a role play.

@@ -13,7 +13,7 @@ use crate::tui::features::help::state::Help;
 use crate::tui::features::lesson::state::LessonState;
 use crate::tui::features::presenter::state::PresenterState;
 use crate::tui::features::prompt::state::PromptState;
-use crate::tui::features::role_play::state::RolePlayState;
+use crate::tui::features::role_play::state::{PlayedServer, RolePlayState};
 use crate::tui::features::saving::state::SavingState;
 use crate::tui::features::stepping::state::SteppingState;
 use crate::tui::features::what_if::state::WhatIfState;
@@ -25,7 +25,7 @@ pub const SERVERS_MAX: u64 = 9;
 
 /// The window's state for one run, apart from the simulation. The fields of each part are private to its owner.
 ///
-/// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
+/// Logs, Messages, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
 #[derive(Clone, Debug, Default)]
 pub struct Ui {
     // Shared by all features.
@@ -136,7 +136,11 @@ impl Ui {
         }
         let mut panes: Vec<_> = layout.places.iter().map(|placed| placed.pane).collect();
         panes.retain(|pane| pane.can_have_focus());
+        // The list of messages appears when it gets the focus, except in a role play.
+        let is_playing = self.role_play.played().is_some_and(PlayedServer::is_played);
+        panes.extend((!self.display.is_reduced() && !is_playing).then_some(Pane::Network));
         panes.sort_unstable();
+        panes.dedup();
         if back {
             panes.reverse();
         }
@@ -233,7 +237,7 @@ impl Ui {
         true
     }
 
-    /// Shows the Store pane instead of the Time and Why panes, or switches back.
+    /// Shows the Store pane instead of the Now and Why panes, or switches back.
     pub fn show_stores(&mut self, show: bool) {
         self.display.set_shows_stores(show);
         if show {

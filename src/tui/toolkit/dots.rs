@@ -25,53 +25,6 @@ pub(crate) fn along(from: Point, to: Point, fraction: f64) -> Point {
     (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
 }
 
-pub(crate) fn distance(from: Point, to: Point) -> f64 {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    (dx * dx + dy * dy).sqrt()
-}
-
-/// A rectangle in dots.
-#[derive(Clone, Copy)]
-pub(crate) struct Bounds {
-    pub(crate) min: Point,
-    pub(crate) max: Point,
-}
-
-impl Bounds {
-    pub(crate) fn centre(self) -> Point {
-        along(self.min, self.max, 0.5)
-    }
-
-    pub(crate) fn corners(self) -> [Point; 4] {
-        [self.min, (self.max.0, self.min.1), self.max, (self.min.0, self.max.1)]
-    }
-
-    /// Moves the edges outwards, or inwards if the margins are negative.
-    pub(crate) fn grown(self, (x, y): Point) -> Self {
-        Self { min: (self.min.0 - x, self.min.1 - y), max: (self.max.0 + x, self.max.1 + y) }
-    }
-
-    /// The point of the rectangle that is nearest to `point`.
-    pub(crate) fn nearest(self, (x, y): Point) -> Point {
-        (x.max(self.min.0).min(self.max.0), y.max(self.min.1).min(self.max.1))
-    }
-
-    /// Returns where a line segment enters and leaves the rectangle, as fractions of its length, or `None` if it
-    /// misses.
-    pub(crate) fn clip(self, (from, to): (Point, Point)) -> Option<(f64, f64)> {
-        // A line that is parallel to an axis divides by zero here, but the resulting infinities have the right signs.
-        let axis_interval = |min: f64, max: f64, from: f64, to: f64| {
-            let (one, other) = ((min - from) / (to - from), (max - from) / (to - from));
-            (one.min(other), one.max(other))
-        };
-        let horizontal = axis_interval(self.min.0, self.max.0, from.0, to.0);
-        let vertical = axis_interval(self.min.1, self.max.1, from.1, to.1);
-        let entry = horizontal.0.max(vertical.0).max(0.0);
-        let exit = horizontal.1.min(vertical.1).min(1.0);
-        (entry < exit).then_some((entry, exit))
-    }
-}
-
 /// A canvas that covers an area. Where several lines cross a cell, the kind of the last one wins.
 pub(crate) struct Dots<K> {
     area: Rect,
@@ -132,11 +85,6 @@ impl<K: Copy> Dots<K> {
                 buffer[(x, y)].set_char(symbol).set_style(style);
             }
         }
-    }
-
-    /// Whether each cell has a dot, row by row.
-    pub(crate) fn marked_cells(&self) -> impl Iterator<Item = bool> {
-        self.cells.iter().map(|(dots, _)| *dots != 0)
     }
 
     /// Width and height in dots.

@@ -54,8 +54,3 @@ fn junction(up: bool, left: bool, right: bool, theme: &Theme) -> char {
         (true, true, true) => '┼',
     }
 }
-
-/// Returns `┬` or its ASCII fallback, for a vertical line that starts in the middle of a heading.
-pub(crate) fn top_junction(theme: &Theme) -> char {
-    junction(false, true, true, theme)
-}

@@ -1,7 +1,7 @@
 //! Tools that know nothing of the window's state: input, cells, colours and pacing.
 //!
-//! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`], [`ring`],
-//! [`walls`], [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
+//! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`],
+//! [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
 //! output. A [`picture`] says what there is to see of a cluster, and how that is placed and painted.
 
 pub(crate) mod colors;
@@ -17,10 +17,10 @@ pub mod pace;
 pub mod pen;
 pub mod picture;
 pub mod print;
-pub(crate) mod ring;
+
 pub mod scroll;
 pub mod svg;
 pub mod terminal_info;
 pub mod theme;
-pub(crate) mod walls;
+
 pub mod wrap;

@@ -65,27 +65,24 @@ signs! {
     outside: char = '○', 'n';   // a server without a vote
     down: char = '✗', 'x';      // also: a lost message
     selected: char = '▌', '>';  // before the selected row; beside a text
-    next: char = '▸', '>';      // nextIndex; in the lanes, a receiver to the right of the sender
+    next: char = '▸', '>';      // between a sender and a receiver
     acts_left: char = '◂', '<'; // a receiver to the left of the sender
     yes: char = '✓', '+';       // a vote or an append is accepted; all is safe
     no: char = '✗', 'x';
-    heartbeat: char = '•', '.';
     votes: [char; 3] = ['▮', '▯', '·'], ['#', '-', '.']; // received, still needed, the rest
     // The left part of a cell, from one eighth to all of it.
     eighths: [char; 8] = ['▏', '▎', '▍', '▌', '▋', '▊', '▉', '█'], [' ', ' ', ' ', '#', '#', '#', '#', '#'];
     commit: char = '▪', '*';
     restart: char = '▴', '^';
-    cut: char = '╳', 'x';
     held: char = '‖', '=';
     lanes: [char; 3] = ['━', '╍', '─'], ['=', '~', '-']; // in Time: leader, candidate, follower
     ahead: char = '┈', '.';     // the future, in Time
     upright: char = '│', '|';
     rules: [char; 2] = ['─', '━'], ['-', '=']; // above panes: without and with the focus
-    free: char = '·', '.';      // no such entry or key; an accepted heartbeat
-    snapshot: char = '~', '~';  // a narrow snapshot; also before the last index of one in flight
+    free: char = '·', '.';      // no such key; an empty slot
+    snapshot: char = '~', '~';  // a narrow snapshot
     more: char = '…', '~';      // truncated text
     split: char = '│', '|';     // between groups that do not reach each other
-    half: char = '▀', ' ';      // the upper half of a cell
     beyond: [char; 2] = ['▴', '▾'], ['^', 'v']; // more lines above, and below
     trunk: [char; 3] = ['┌', '├', '└'], ['+'; 3]; // where the first, a further and the last branch begin
     dashed: char = '╌', '.';    // a branch that leads to no leader; a split
@@ -111,14 +108,13 @@ impl Signs {
         }
     }
 
-    /// The symbols that the help explains.
-    fn in_legend(&self) -> [char; 18] {
-        let Self { leader, stale, candidate, timeout, follower, outside, down, .. } = *self;
-        let Self { next, yes, no, heartbeat, votes: [received, needed, rest], .. } = *self;
-        let Self { commit, restart, split, free, .. } = *self;
+    fn in_legend(&self) -> [char; 16] {
+        let Self { leader, outside, commit, restart, free, dashed, lost, held, .. } = *self;
+        let Self { majority, bar_end, more, arrowheads: [leaves, arrives], .. } = *self;
+        let Self { timer: [full, half, _], split, .. } = *self;
         [
-            leader, stale, candidate, timeout, follower, outside, down, next, yes, no, heartbeat,
-            received, needed, rest, commit, restart, split, free,
+            leader, outside, commit, restart, free, dashed, lost, held, majority, bar_end, more,
+            leaves, arrives, full, half, split,
         ]
     }
 }
@@ -222,24 +218,9 @@ impl Theme {
         if self.is_ascii() { ['<', '>'] } else { ['←', '→'] }
     }
 
-    /// The mark before the contents of a store that lags or differs.
-    pub(crate) fn lags_sign(&self) -> char {
-        self.signs.acts_left
-    }
-
-    /// The symbol for a store that differs, where there is no room for its contents.
-    pub(crate) fn differs_sign(&self) -> char {
-        if self.is_ascii() { '!' } else { '≠' }
-    }
-
     /// The symbols around an entry that the consistency check compares.
     pub(crate) fn comparison_signs(&self) -> [char; 2] {
         if self.is_ascii() { ['>', '<'] } else { ['»', '«'] }
-    }
-
-    /// The mark of an entry that its server knows to be committed.
-    pub(crate) fn committed_sign(&self) -> char {
-        if self.is_ascii() { '*' } else { self.signs.yes }
     }
 
     /// Replaces the [`UNICODE`] symbols in a text with this theme's.
@@ -248,25 +229,14 @@ impl Theme {
         let theme_signs = self.signs.in_legend();
         let [open, close] = self.comparison_signs();
         let translate = |character| match character {
-            '≠' => self.differs_sign(),
-            '◂' => self.lags_sign(),
             '»' => open,
             '«' => close,
-            '━' => self.signs.rules[1],
-            '▶' | '▷' if self.is_ascii() => '>',
             _ => match unicode_signs.iter().position(|sign| *sign == character) {
                 Some(index) => theme_signs[index],
                 None => character,
             },
         };
-        let mut drawn = String::new();
-        for character in text.chars() {
-            // A check mark after a digit, as in `3✓`, marks a committed entry.
-            let marks_entry =
-                character == '✓' && drawn.ends_with(|last: char| last.is_ascii_digit());
-            drawn.push(if marks_entry { self.committed_sign() } else { translate(character) });
-        }
-        drawn
+        text.chars().map(translate).collect()
     }
 
     /// Whether background colours are available to add meaning to a symbol.
@@ -279,21 +249,9 @@ impl Theme {
         matches!(self.palette, Palette::Never | Palette::Sixteen) || self.is_ascii()
     }
 
-    /// Returns the theme for text on a [`Self::card`] background. If the terminal's background is unknown, cards are
-    /// dark.
-    pub(crate) fn on_fill(&self) -> Self {
-        let palette = if self.palette == Palette::Any { Palette::Dark } else { self.palette };
-        Self { palette, ..*self }
-    }
-
-    /// The faint background of a server's card, and of a command that is not committed.
+    /// The faint background of a command that is not committed, and of the entries of a server that is down.
     pub(crate) fn card(&self) -> Style {
         self.background(CARD_DARK, 254)
-    }
-
-    /// For the name on a follower's card. The 16-colour palette has no tints.
-    pub(crate) fn follower(&self, term: Term) -> Style {
-        if self.palette == Palette::Sixteen { self.solid(term) } else { self.tint(term) }
     }
 
     shades! {
@@ -313,15 +271,6 @@ impl Theme {
             Palette::Dark => filled(231, 16).add_modifier(Modifier::BOLD),
             Palette::Light => filled(16, 231).add_modifier(Modifier::BOLD),
             _ => BOLD.add_modifier(Modifier::REVERSED),
-        }
-    }
-
-    /// For a candidate, and for an election that is not decided. Grey stands out among the colours of the terms.
-    pub(crate) fn candidate(&self) -> Style {
-        match self.palette {
-            Palette::Dark | Palette::Any => filled(246, 16).add_modifier(Modifier::BOLD),
-            Palette::Light => filled(249, 16).add_modifier(Modifier::BOLD),
-            Palette::Never | Palette::Sixteen => BOLD,
         }
     }
 
@@ -392,11 +341,6 @@ impl Theme {
         if self.has_fills() { self.solid(term) } else { PLAIN }
     }
 
-    /// For an entry's command. It is filled once the entry's server knows that the entry is committed.
-    pub(crate) fn command(&self, term: Term, is_committed: bool) -> Style {
-        if is_committed { self.solid(term) } else { self.line(term).patch(self.card()) }
-    }
-
     /// For the term of an entry on a server that is down.
     pub(crate) fn dimmed_entry(&self, term: Term) -> Style {
         match self.palette {
@@ -440,16 +384,6 @@ impl Theme {
     /// For a line in a term's colour that should not draw attention.
     pub(crate) fn wire(&self, term: Term) -> Style {
         self.foreground(for_term(&WIRE_DARK, term), for_term(&WIRE_LIGHT, term), self.line(term))
-    }
-
-    /// For a running election timer. In term 0 it is grey: dimmer than the timer that runs out first, and brighter than
-    /// a stopped timer.
-    pub(crate) fn timer(&self, term: Term) -> Style {
-        if term == Term::ZERO {
-            self.foreground(246, 241, self.line(term))
-        } else {
-            self.line(term)
-        }
     }
 
     /// For the data on the disk of a server that is down.

@@ -35,9 +35,9 @@ pub(crate) struct Disclosure {
     pub(crate) conflict_marks: bool,
     /// The consistency check that an append in flight will cause, which reveals that a log needs repair.
     pub(crate) next_check: bool,
-    /// The steps of a log repair: its checks, and the `nextIndex` beside a follower's role.
+    /// The steps of a log repair: its checks, and the remark on the leader's `nextIndex`.
     pub(crate) repair_steps: bool,
-    /// Pending checks and the `nextIndex` column. A running clock replaces them too quickly to be read.
+    /// Pending checks. A running clock replaces them too quickly to be read.
     pub(crate) brief_details: bool,
     /// The log editor's verdict on the logs.
     pub(crate) log_verdict: bool,
@@ -45,7 +45,7 @@ pub(crate) struct Disclosure {
     pub(crate) answered_requests: bool,
     /// A word on routine heartbeats, instead of only a symbol.
     pub(crate) heartbeat_labels: bool,
-    /// The layout for a play with its own pages: the store is a strip, and the logs leave space for tags.
+    /// The open play has its own pages, which explain what happens and get more room.
     pub(crate) has_own_pages: bool,
     /// The presenter view's line of keys that lead to a log repair.
     pub(crate) repair_keys: bool,
@@ -53,8 +53,6 @@ pub(crate) struct Disclosure {
     pub(crate) selection: bool,
     /// Hints that the zoom would show more of the logs.
     pub(crate) zoom_hints: bool,
-    /// The lanes of the Why pane, while no diagram is open.
-    pub(crate) lanes: bool,
     /// Events up to this one are a play's setup. They are not highlighted, and are listed only on request.
     pub(crate) events_after: EventId,
     /// Entries that were deleted up to this event are not shown. In a practice problem, a deletion that sets up one question
@@ -79,7 +77,7 @@ impl Disclosure {
         // A saved run looks as it did live, even if it has notes.
         let has_texts = narrator.has_own_pages();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
-        let is_lecture = frame.log_space().is_lecture;
+        let is_lecture = frame.play_needs().is_lecture;
         Self {
             viewpoint,
             explanations,
@@ -106,8 +104,6 @@ impl Disclosure {
                 && !simulation.narrator().is_in_saved_run(),
             selection: ui.display.medium().slide().is_none(),
             zoom_hints: !is_lecture && (ui.display.medium().has_keys() || !ui.display.presents()),
-            // A lesson shows no diagram unless the user opens one.
-            lanes: !narrator.is_lesson(),
             events_after: narrator.last_setup_event(),
             deletions_after: simulation.pages().last_secret_event().unwrap_or_default(),
             // The played server must be able to read the message that it gets.

@@ -6,22 +6,17 @@ use crate::tui::state::layout::{Layout, below_heading};
 use crate::tui::toolkit::scroll::Extent;
 
 const PRESENTER_WIDTH_MIN: u16 = 60;
-/// In the presenter view, the least height of the network and the text.
-pub(crate) const PRESENTER_BOTTOM_HEIGHT_MIN: u16 = 9;
+/// In the presenter view, the least height of the text.
+const PRESENTER_BOTTOM_HEIGHT_MIN: u16 = 9;
 
 impl View<'_> {
-    /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
+    /// How many rows the servers take. That includes the servers that an open play will add, so that panes do not move.
     pub(crate) fn server_rows(&self) -> usize {
-        self.cluster.node_count().max(self.frame.log_space().server_count)
+        self.cluster.node_count().max(self.frame.play_needs().server_count)
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.
     pub fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
-        if pane == Pane::Network
-            && let Some(list) = self.list_beside_ring(layout)
-        {
-            return self.message_list_extent(below_heading(list));
-        }
         let area = if pane.is_fixed() {
             Some(layout.inner(pane))
         } else {
@@ -43,7 +38,7 @@ impl View<'_> {
 
     /// Whether the screen is large enough for the presenter view.
     pub(crate) fn presenter_fits(&self, layout: &Layout) -> bool {
-        // The headline and the row of indexes come above the servers.
+        // The status line and the headings come above the servers.
         let height_min = 2 + self.server_rows() + usize::from(PRESENTER_BOTTOM_HEIGHT_MIN);
         layout.area.width >= PRESENTER_WIDTH_MIN && usize::from(layout.area.height) >= height_min
     }

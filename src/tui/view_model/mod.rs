@@ -7,7 +7,7 @@
 //! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`layer`] is an entry in the stack that decides who gets an input.
-//! - [`measures`] has the sizes that depend on the layout, and [`message_list`] the place of the list of messages.
+//! - [`measures`] has the sizes that depend on the layout.
 //! - [`subject`] decides which message a frame is about, and [`milestone`] what it shows of a milestone.
 //! - A [`sheet`] is a pane that consists of text rows.
 //! - [`wording`] turns values and events into text.
@@ -23,13 +23,13 @@ pub mod keymap;
 mod layer;
 pub(crate) mod measures;
 pub(crate) mod member_change;
-pub(crate) mod message_list;
+
 mod milestone;
 mod pane_row;
 pub mod picture;
 pub(crate) mod play_titles;
 pub(crate) mod prose;
-mod repair_pair;
+
 mod retries;
 pub(crate) mod sheet;
 pub mod store_keys;

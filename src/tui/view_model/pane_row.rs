@@ -89,6 +89,8 @@ pub(crate) enum Target {
     Entry(NodeId, Index),
     /// A zero-based row, to put the pane's cursor on.
     Row(usize),
+    /// A message on a wire, by its row in the list of messages.
+    Message(usize),
     Moment(Tick),
 }
 

@@ -2,7 +2,7 @@
 
 use super::View;
 use crate::raft::command::Command;
-use crate::raft::ids::{Index, NodeSet};
+use crate::raft::ids::Index;
 use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
@@ -61,11 +61,6 @@ pub(crate) fn shows_last_known(view: &View<'_>) -> bool {
 /// The servers whose stores are compared: the members that are known to be up.
 pub(crate) fn compared_servers<'a>(view: &View<'a>) -> impl Iterator<Item = NodeView<'a>> {
     view.seen_nodes().filter(|node| Exclusion::of(view, *node).is_none())
-}
-
-/// The compared servers whose stores differ from that of the [`reference_server`].
-pub(crate) fn differing_servers(view: &View<'_>) -> NodeSet {
-    comparison(view, 0).differing
 }
 
 fn comparison<'a>(view: &View<'a>, keys_max: usize) -> StoreComparison<'a> {

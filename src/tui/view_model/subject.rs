@@ -1,13 +1,12 @@
 //! Decides the subject of a frame, so that the panes never show different messages.
 //!
-//! The Network pane draws the subject as a line, the Logs pane marks its [comparison](View::comparison), and the Why pane selects
-//! its event.
+//! The rows highlight the subject on its wire and mark its [comparison](View::comparison). The Why pane selects its event.
 
 use super::View;
 use super::prose::Prose;
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
-use crate::raft::node::event::AppendDenial;
+
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
@@ -113,16 +112,6 @@ impl SubjectMessage<'_> {
     pub(crate) fn decisions(self) -> impl Iterator<Item = Event> {
         decisions(if self.has_arrived { self.events } else { &[] })
     }
-
-    /// The reply that the receiver sent in the same step.
-    pub(crate) fn reply(self) -> Option<MessageNumber> {
-        self.events.iter().rev().find_map(|event| match event.fact {
-            Fact::Sent { number, to, brief, .. } if self.has_arrived => {
-                (to == self.flight.envelope.from && brief.kind().is_reply()).then_some(number)
-            }
-            _ => None,
-        })
-    }
 }
 
 /// The decisions that servers made in these events.
@@ -188,22 +177,6 @@ impl<'a> View<'a> {
         self.subject()?.link()
     }
 
-    /// The follower whose log the frame's message repairs.
-    pub(crate) fn follower_repaired_by_subject(&self) -> Option<NodeId> {
-        let message = self.subject_message()?;
-        let leader = self.current_leader()?.id();
-        let envelope = &message.flight.envelope;
-        let follower = if envelope.from == leader { envelope.to } else { envelope.from };
-        let repairs = |decision| match decision {
-            Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
-            Event::Truncated { .. } | Event::BackedOff { .. } => true,
-            _ => false,
-        };
-        let is_repair =
-            self.topics().is_repair(message.flight.number) || message.decisions().any(repairs);
-        (message.requester() == leader && is_repair).then_some(follower)
-    }
-
     /// Returns the report on the user's last step. `None` if the user has turned to a different message since then, or
     /// if the report could give an answer away.
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
@@ -212,7 +185,7 @@ impl<'a> View<'a> {
         self.ui.stepping.last_step(selected).filter(|_| !has_details && self.shows().majority)
     }
 
-    /// The message under the cursor of the Network pane's list, while keys go to that list. Unlike
+    /// The message under the Messages pane's cursor, while keys go to that pane. Unlike
     /// [`Self::focused_message`], it is `None` while a page has the focus, and in role play.
     pub(crate) fn listed_message(&self) -> Option<&'a InFlight> {
         if self.is_in_message_list() { self.selected_message() } else { None }

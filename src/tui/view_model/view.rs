@@ -58,8 +58,6 @@ pub struct View<'a> {
     pub(crate) clock: ClockReading,
     /// The animation that moves messages while the clock is paused, and the time of this frame.
     pub(crate) glide: Option<(&'a Glide, u64)>,
-    /// While servers glide to new places on the ring: their previous order, and the progress from 0 to 1.
-    pub(crate) reseating: Option<(&'a [NodeId], f64)>,
     pub(crate) keymap: &'static Keymap,
     /// In the order of [`Pane`].
     panes: &'static [PaneRow],
@@ -108,7 +106,7 @@ impl<'a> View<'a> {
             playing_as,
             clock: ClockReading::default(),
             glide: None,
-            reseating: None,
+
             keymap,
             panes,
             layers,
@@ -132,10 +130,10 @@ impl<'a> View<'a> {
         &self.panes[pane as usize]
     }
 
-    /// The diagram that is shown, Time or States.
+    /// The diagram that is shown: Ring, Time or States.
     pub(crate) fn diagram(&self) -> Option<Pane> {
-        let is_lesson = self.simulation.narrator().is_lesson();
-        self.ui.display.diagram().shown(self.frame.size_class(), is_lesson)
+        let has_pages = self.simulation.narrator().has_own_pages();
+        self.ui.display.diagram().shown(self.frame.size_class(), has_pages)
     }
 
     pub(crate) fn shows_diagram(&self) -> bool {
@@ -384,13 +382,13 @@ impl<'a> View<'a> {
         self.cluster.flight_count() + self.simulation.feed().lost().len()
     }
 
-    /// The message in flight under the Network pane's cursor. `None` if the cursor is on a lost one.
+    /// The message in flight under the Messages pane's cursor. `None` if the cursor is on a lost one.
     pub fn selected_message(&self) -> Option<&'a InFlight> {
         let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
         self.cluster.flights_by_arrival(cursor).next()
     }
 
-    /// The lost message under the Network pane's cursor, if it is on one.
+    /// The lost message under the Messages pane's cursor, if it is on one.
     pub(crate) fn selected_loss(&self) -> Option<&'a LostMessage> {
         let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
         self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)
@@ -472,11 +470,6 @@ impl<'a> View<'a> {
     /// Whether this is a replay of server processes, in which nothing happens by itself.
     pub(crate) fn is_replay(&self) -> bool {
         follow::is_replay(self.cluster)
-    }
-
-    /// The leader, unless a server has moved on to a higher term.
-    pub(crate) fn current_leader(&self) -> Option<NodeView<'a>> {
-        self.facts.leader.filter(|leader| !self.facts.is_stale_leader(*leader))
     }
 
     /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the

@@ -103,7 +103,7 @@ fn keys_that_differ_only_in_an_invalid_byte_stay_apart_in_a_saved_or_edited_run(
     let before = store(&window.app.simulation);
     assert_eq!(before.len(), 2);
     assert_is_reproduced(&window, None);
-    window.keys("2 I space 1 Enter").sees("What if");
+    window.keys("2 I space 1 Enter").sees("what if");
     assert_eq!(store(&window.app.simulation), before);
     assert_store_survives(&window.app.simulation);
 }

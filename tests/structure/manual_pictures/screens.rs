@@ -16,13 +16,13 @@ use ratatui::style::Style;
 
 /// The text on the screen that each numbered label follows, and the label's line in the legend.
 const LABELS: [(&str, &str); 8] = [
-    ("5 of 5 connected ", "Top line: the tick, the leader and the network"),
-    ("─ Servers ", "Servers: each server's role, term and timer"),
-    ("─ Logs ", "Logs: one row per server, one column per index"),
-    ("─ Network ", "Network: the servers, and the messages in flight"),
+    ("tick 9  ", "Top line: the clock, and anything unusual"),
+    ("messages ", "One row per server: messages, role, term, timer, log"),
+    ("year=2014 at s1  waits for replies", "The clients' latest requests, and their answers"),
     ("─ Now ", "Now: the latest news, and keys to try"),
     ("─ Why ", "Why: what each server did, and the reason"),
     ("─ Store ", "Store: the keys and values that are applied"),
+    ("─ Variables ", "Variables: votes and indexes, as in Figure 2"),
     ("L lessons ", "Bottom line: the main keys"),
 ];
 /// The legend has two columns of this many rows.
@@ -103,11 +103,9 @@ fn three_candidates_split_the_vote() {
     let mut window = TestWindow::of(5);
     let mut instructions = Instructions::below("Start an election, or split the vote");
     instructions.follow(&mut window, &["1 t 3 t 5 t", "2 < 3", "s"]);
-    window.sees("split vote in term 1");
+    window.sees("The vote is split");
     instructions.follow(&mut window, &["s"]);
-    for (candidate, votes) in [("s1", "▮▮▯"), ("s3", "▮▮▯"), ("s5", "▮▯▯")] {
-        assert!(window.row(candidate).contains(votes), "{}", window.shown());
-    }
+    window.sees_remark(1, "has 2 votes").sees_remark(3, "has 2 votes").sees_remark(5, "has 1 vote");
     check_screen("split-vote", &mut window);
 }
 
@@ -115,7 +113,11 @@ fn three_candidates_split_the_vote() {
 fn one_step_shows_one_message() {
     let mut window = TestWindow::of(5);
     Instructions::below("Look inside an RPC").follow(&mut window, &["1 t e"]);
-    window.sees("vote?").sees("yes").sees("s1 → s2 RequestVote").sees("votes for s1");
+    window
+        .sees("vote?")
+        .sees_remark(2, "voted for s1")
+        .sees("s1 → s2 RequestVote")
+        .sees("votes for s1");
     check_screen("one-step", &mut window);
 }
 
@@ -128,14 +130,14 @@ fn a_conflict_is_shown_before_and_after_its_repair() {
     let mut window = TestWindow::of(5);
     let mut instructions = Instructions::below("Watch a log repair");
     instructions.follow(&mut window, &["1 t s s s s"]);
-    window.sees("s1 leads");
+    window.assert_status(1, "LEADER 1");
     instructions.follow(&mut window, &["i", "c x=1 Enter", "2 t s s s s"]);
-    window.sees("s2 leads").sees("! conflict");
+    window.assert_status(2, "LEADER 2").sees("! conflict");
     assert_eq!(terms_at_index_2(&window), [Some(Term(1)), Some(Term(2))]);
     check_screen("repair-before", &mut window);
 
     instructions.follow(&mut window, &["H", "1 J J"]);
-    window.sees("s1 deletes #2").sees("✗ x=1");
+    window.sees("s1 deletes x=1").sees_remark(1, "deleted x=1 (#2)");
     assert_eq!(terms_at_index_2(&window), [Some(Term(2)); 2]);
     check_screen("repair-after", &mut window);
 }
@@ -148,7 +150,7 @@ fn the_projector_shows_what_a_repair_deletes() {
     window.keys(
         "c room=cellar Enter c snack=pretzel Enter s s s s s s 3 t s s s s s s s s H 1 J J J",
     );
-    window.sees("✗1  room=attic").sees("✗1  quiz=never").sees("s1 deleted these");
+    window.sees_remark(1, "deleted room=attic and quiz=never");
     check_screen("projector-repair", &mut window);
 }
 
@@ -164,7 +166,7 @@ fn a_third_leader_gets_a_rejection() {
     let mut window = TestWindow::of(5);
     let steps = ["1 t s s s s", "i", "c x=1 Enter", "2 t s s s s", "3 t s s s s"];
     Instructions::below("Watch a log repair").follow(&mut window, &steps);
-    window.sees("s3 leads").keys("H 1");
+    window.assert_status(3, "LEADER 3").keys("H 1");
     window.press_until("J", |window| window.shown().contains("prevLogIndex 2"));
     window.sees("s1's #2 has term 1, not 2").sees("s1 → s3  term 3  success false");
 }
@@ -205,7 +207,7 @@ fn the_recorded_demonstration_elects_both_leaders() {
     let mut window = TestWindow::of(3);
     let mut instructions = Instructions::below("Record a demonstration");
     instructions.follow(&mut window, &["1 t n n n"]);
-    window.sees("s1 leads term 1");
+    window.assert_status(1, "LEADER 1");
     instructions.follow(&mut window, &["c x=5 Enter n n n", "x", "2 t n n n"]);
-    window.sees("s2 leads term 2");
+    window.assert_status(2, "LEADER 2");
 }

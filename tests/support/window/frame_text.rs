@@ -26,10 +26,13 @@ pub fn text(buffer: &Buffer) -> String {
 pub fn now_lines(buffer: &Buffer) -> Vec<String> {
     let shown = text(buffer);
     let mut rows = shown.lines();
-    let Some((before, _)) = rows.find_map(|row| row.split_once("─ Now ─")) else {
+    let Some((before, after)) = rows.find_map(|row| row.split_once("─ Now ─")) else {
         return Vec::new();
     };
-    let lines = rows.map(|row| row.chars().skip(before.chars().count()).collect::<String>());
+    let width =
+        "─ Now ─".chars().chain(after.chars()).take_while(|it| !"┬┤┼".contains(*it)).count();
+    let lines =
+        rows.map(|row| row.chars().skip(before.chars().count()).take(width).collect::<String>());
     lines
         .take_while(|line| !line.starts_with([PLAIN_RULE, FOCUS_RULE]))
         .map(|it| it.trim().to_owned())

@@ -8,8 +8,8 @@ pub mod demonstration;
 pub mod frame_text;
 pub mod lessons;
 pub mod live;
-pub mod network;
 pub mod overlays;
+mod rows;
 pub mod scenarios;
 pub mod sessions;
 pub mod state;
@@ -102,13 +102,6 @@ impl TestWindow {
     /// Switches colours off, so that the edges of cells and the mark of a check are text.
     pub fn without_colors(mut self) -> Self {
         self.app.preferences.theme = Theme::new(Palette::Never, false);
-        self
-    }
-
-    /// Chooses the overview as the presenter view's scene, as `v` does, but without a message.
-    pub fn keep_overview(&mut self) -> &mut Self {
-        let words = self.app.focus_words().replacen(' ', " scene=overview ", 1);
-        self.app.restore_focus(&words);
         self
     }
 

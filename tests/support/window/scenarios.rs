@@ -8,7 +8,7 @@ use granary::tui::app::bindings::BINDINGS;
 use granary::tui::features::chaos;
 use granary::tui::screen::panes::PANES;
 use granary::tui::state::layout::{
-    Band, Layout, LayoutNeeds, ReadingKind, ReadingSpace, SizeClass,
+    Layout, LayoutNeeds, ReadingKind, ReadingSpace, SizeClass, StoreSpace,
 };
 use granary::tui::state::{Mode, Pane};
 use std::collections::BTreeSet;
@@ -76,7 +76,7 @@ pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nan
 pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
 /// Keys that each show another pane or arrangement of the window.
-pub const VIEWS: &[&str] = &["", "v", "v v", "K", "I Ctrl-O Enter", "z", "V", "V z"];
+pub const VIEWS: &[&str] = &["", "v", "v v", "v v v", "K", "I Ctrl-O Enter", "z", "V", "V z"];
 
 /// The overlays that have keys of their own, each with the one key that opens it.
 pub const OVERLAYS: &[(Pane, &str)] = &[
@@ -101,18 +101,18 @@ pub fn all_modes() -> BTreeSet<Mode> {
     of_panes.chain(BINDINGS.iter().flat_map(|row| row.modes)).copied().collect()
 }
 
-/// The layout of a window that shows no request, and the Time pane if it is wide.
+/// The layout of a window that shows the Time pane if it is wide.
 pub fn plain_layout(size: (u16, u16), servers: usize, reading: ReadingSpace) -> Layout {
     let has_time = SizeClass::of(size.0, size.1) >= SizeClass::Wide;
     let needs = LayoutNeeds {
         servers,
         reading,
         zoom: None,
-        stores: false,
+        store: StoreSpace::SideColumn,
         diagram: has_time.then_some(Pane::Time),
-        has_request: false,
+        has_message_list: false,
         reading_kind: ReadingKind::Other,
-        band: Band::Unwanted,
+        lower_height: 9,
     };
     Layout::of(size, &needs)
 }

@@ -1,6 +1,6 @@
 //! Chaos: what it does, at what pace, and how it gets along with the user.
 
-use crate::support::look::ClockState;
+use crate::support::look::{ClockState, ShownClock};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
@@ -164,21 +164,18 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
 
 #[test]
 fn the_prompt_and_the_menu_turn_it_on_and_off() {
+    let has_notice = |window: &mut TestWindow| {
+        ShownClock::of(&window.shown()).other_words.iter().any(|word| word == "chaos")
+    };
     let mut window = TestWindow::of(5);
-    window
-        .line("chaos")
-        .sees("CHAOS")
-        .assert_clock(ClockState::Running)
-        .line("Chaos OFF")
-        .misses("CHAOS");
+    window.line("chaos").assert_clock(ClockState::Running);
+    assert!(has_notice(&mut window));
+    assert!(!has_notice(window.line("Chaos OFF")));
     window.pass_ticks(60);
     assert_eq!(window.view().last_request().0, 0);
-    window
-        .keys("space A End Up Up")
-        .sees("cause random faults")
-        .keys("Enter")
-        .sees("CHAOS")
-        .pass_ticks(60);
+    window.keys("space A End Up Up").sees("cause random faults").keys("Enter");
+    assert!(has_notice(&mut window));
+    window.pass_ticks(60);
     assert!(window.view().last_request().0 > 0 && window.app.ui.selection.follows_leader());
 }
 

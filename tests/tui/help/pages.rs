@@ -2,7 +2,9 @@
 
 use crate::support::window::TestWindow;
 use granary::tui::features::help::key_list::{HelpLine, help};
+use granary::tui::features::help::legend::SIGNS;
 use granary::tui::toolkit::theme::{Palette, Theme};
+use std::collections::BTreeSet;
 
 #[test]
 fn the_help_opens_with_one_page_of_the_most_important_keys() {
@@ -22,7 +24,10 @@ fn one_key_of_the_help_lists_all_keys_and_none_is_cut() {
     let mut window = TestWindow::of(5).sized(120, 30);
     window.keys("?").misses("redo").keys("*").sees("redo").sees(" more: Down");
     for _ in 0..8 {
-        window.misses("…").misses("these keys wait").keys("PgDn");
+        // The legend explains the ellipsis, but no line ends in one.
+        let shown = window.shown();
+        assert!(!shown.lines().any(|line| line.trim_end().ends_with('…')), "{shown}");
+        window.misses("these keys wait").keys("PgDn");
     }
     window.misses("more: Down").keys("Esc").sees("Network and clients");
     window.keys("* quorum").sees("More than half").keys("Esc").misses("Help");
@@ -31,7 +36,7 @@ fn one_key_of_the_help_lists_all_keys_and_none_is_cut() {
 #[test]
 fn the_help_explains_symbols_and_marks_active_keys() {
     let mut window = TestWindow::of(5);
-    window.keys("? heartbeat").sees("an append without entries");
+    window.keys("? no-op").sees("an entry without a command");
     let view = window.app.view().without_overlays();
     let is_active = |words: &str| match &help(words, &view)[1].line {
         HelpLine::Key { active, .. } => *active,
@@ -45,10 +50,21 @@ fn the_help_explains_symbols_and_marks_active_keys() {
 fn the_help_shows_symbols_in_ascii_when_the_screen_does() {
     let mut window = TestWindow::of(5);
     window.app.preferences.theme = Theme::new(Palette::Never, true);
-    window.keys("? candidate").sees("C o");
+    window.keys("? wire").sees("on a wire");
+    assert!(window.shown().is_ascii(), "{}", window.shown());
+    window.keys("Ctrl-U Tab").sees("> <  a message");
     assert!(window.shown().is_ascii(), "{}", window.shown());
     window.keys("Esc Esc ? learner").sees("n ");
     assert!(window.shown().is_ascii(), "{}", window.shown());
+}
+
+#[test]
+fn the_legend_has_at_most_twenty_lines_that_are_aligned_and_whole() {
+    assert!(SIGNS.len() <= 20, "the legend has {} lines", SIGNS.len());
+    let mut window = TestWindow::of(5).sized(80, 40);
+    window.keys("? Tab");
+    let columns = SIGNS.iter().map(|(_, meaning, _)| window.position_of(meaning).0);
+    assert_eq!(columns.collect::<BTreeSet<_>>().len(), 1, "{}", window.shown());
 }
 
 #[test]

@@ -97,7 +97,7 @@ fn each_term_of_the_paper_opens_a_play() {
 #[test]
 fn a_term_that_is_also_a_setting_offers_the_setting_and_the_play() {
     searching("lease").sees("What is a leader lease?").keys("Enter").sees(":set lease on");
-    assert_eq!(open_name(searching("lease").keys("Up Up Enter")), Some("lessons/leases"));
+    assert_eq!(open_name(searching("lease").keys("Up Up Up Up Enter")), Some("lessons/leases"));
 }
 
 #[test]

@@ -15,8 +15,8 @@ const GUESS: &str = "Closest match (a guess)";
 
 /// Questions that `assets/help-answers.txt` does not have in these words, each with a part of the title of its answer.
 const QUESTIONS: [(&str, &str); 69] = [
-    ("what does the next column mean", "columns"),
-    ("what is the red x", "crossed-out"),
+    ("what does the next column mean", "next and match"),
+    ("why is this entry struck out", "crossed-out"),
     ("which server can get elected", "Who can be elected"),
     ("is a committed entry ever deleted", "committed entry be lost"),
     ("what if two writes are sent at once", "concurrent writes"),
@@ -55,7 +55,7 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("what is a term", "What is a term"),
     ("Is it safe? explain", "What does Raft guarantee"),
     ("what is the point of raft consensus", "What is Raft"),
-    ("what does ★ mean", "a leader"),
+    ("what does ‖ mean", "a link that holds"),
     ("quorum", "majority, or quorum"),
     ("What happens if the master dies?", "when the leader crashes"),
     ("my replica died, what now", "when a follower crashes"),
@@ -71,12 +71,12 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("what is the check mark", "check mark in a log"),
     ("why are some entries hidden", "hidden"),
     ("why do entries have different colors", "colour of an entry"),
-    ("what is the border around the nodes", "bar on a server"),
-    ("why is the border around a server shrinking", "bar on a server"),
-    ("what are the little dots", "dots that move"),
+    ("what is the line next to the nodes", "bar beside a server"),
+    ("why is the line beside a server shrinking", "bar beside a server"),
+    ("what are the little arrows", "arrows that move"),
     ("what is the red exclamation mark", "red ! in a log"),
     ("what is Fig. 2", "What is Figure 2"),
-    ("grey box in the log", "grey box"),
+    ("big box at the start of my log", "long cell"),
     ("why does it say slow", "say SLOW"),
     ("what is a snaps", "What is a snapshot"),
     ("I really don't get figure 8, please help", "earlier terms"),
@@ -457,7 +457,7 @@ fn the_steps_in_the_answers_work() {
     let setup = window.app.view().cluster.setup().clone();
     assert_eq!((setup.seed, setup.node.heartbeat_ticks), (7, 5));
 
-    TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
+    TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("The vote is split");
 
     let mut window = TestWindow::of(5);
     window.line("set prevote on; set checkquorum on");

@@ -125,14 +125,14 @@ fn a_status_message_disappears_with_the_next_input() {
     assert_eq!(window.status_line(), "s1 is up: x crashes it");
     window.sees("s1 is up: x crashes it").keys("Tab");
     window.misses("s1 is up: x crashes it").keys("r");
-    window.sees("s1 is up: x crashes it").click_on("s3  ");
+    window.sees("s1 is up: x crashes it").click_on("s3 follower");
     window.misses("s1 is up: x crashes it");
 }
 
 #[test]
 fn tab_cycles_through_the_visible_panes() {
     let mut window = elected();
-    for (size, panes) in [((60, 20), 3), ((80, 24), 3), ((120, 40), 5), ((200, 60), 6)] {
+    for (size, panes) in [((60, 20), 4), ((80, 24), 4), ((120, 40), 5), ((200, 60), 6)] {
         window.size = size;
         let mut seen = BTreeSet::new();
         for _ in 0..panes {
@@ -162,7 +162,7 @@ fn the_help_can_be_searched_and_its_lines_run() {
     let mut window = elected();
     window.keys("2 ?").sees("Help").keys("/ crash").sees("keeps its disk");
     window.misses("from its disk").keys("Enter");
-    window.sees("s2  ✗ DOWN").misses("Help");
+    window.assert_status(2, "down 1").misses("Help");
     window.keys("? / crash Enter");
     assert_eq!(window.status_line(), "s2 is already down: r restarts it");
     window.keys("Up Enter");
@@ -204,7 +204,8 @@ fn details_describe_the_selected_item() {
     window.line("submit set x 5").line("tick");
     window.keys("Enter").sees("currentTerm").sees("votedFor").keys("Esc");
     window.keys("Right Enter").sees("entry #2 of s1").sees("set x=5").keys("Esc");
-    window.keys("BackTab Enter").sees("because").keys("Esc");
+    window.press_until("Tab", |it| it.focused_pane() == granary::tui::state::Pane::Why);
+    window.keys("Enter").sees("because").keys("Esc");
 }
 
 #[test]
@@ -243,9 +244,9 @@ fn a_key_without_effect_names_the_server_and_the_key_to_use() {
 #[test]
 fn with_timers_off_the_window_says_why_nothing_happens() {
     let mut window = TestWindow::playing("cluster 5\nset election off\ntick 3");
-    window.sees("no leader, timers off").keys("space");
+    window.sees("There is no leader").misses("timer").keys("space");
     assert!(window.status_line().contains("only t starts an election"), "{}", window.status_line());
-    window.keys("space t").line("settle").misses("timers off");
+    window.keys("space t").line("settle").assert_status(1, "LEADER 1");
 }
 
 #[test]

@@ -14,7 +14,13 @@ fn a_letter_of_another_script_asks_for_a_latin_layout() {
 #[test]
 fn a_full_width_form_is_its_twin_except_in_a_text_field() {
     let mut window = TestWindow::of(3);
-    window.keys("２ ｘ").sees("s2  ✗ DOWN").keys("？").sees("Help").keys("？").misses("Help");
+    window
+        .keys("２ ｘ")
+        .assert_status(2, "down 0")
+        .keys("？")
+        .sees("Help")
+        .keys("？")
+        .misses("Help");
     window.keys("： ｘы");
     assert_eq!(
         window.app.ui.prompt.get().map(granary::tui::features::prompt::state::Prompt::text),

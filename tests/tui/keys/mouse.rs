@@ -16,9 +16,9 @@ fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
 fn a_click_selects_a_server_an_entry_and_a_pane() {
     let mut window = elected();
     window.line("submit set x 5").line("settle");
-    window.click_on("s4  ● follower").assert_selected(4);
-    let (column, row) = window.position_of("s3  ● follower");
-    window.send(&Input::Click { column: column + 40, row });
+    window.click_on("s4 follower").assert_selected(4);
+    let entry = window.entries_of(3).pop().expect("s3 has entries").area;
+    window.send(&Input::Click { column: entry.x + 1, row: entry.y });
     assert_eq!(window.assert_selected(3).selected_entry(), Some(Index(2)));
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
     window.click_on("Why");
@@ -46,7 +46,7 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     turn_wheel(&mut window, "Why", false);
     assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before);
     window.keys("3");
-    turn_wheel(&mut window, "s3  ●", false);
+    turn_wheel(&mut window, "s3 follower", false);
     assert_eq!(window.app.ui.selection.server(), NodeId(4), "one server a notch");
 }
 
@@ -163,7 +163,8 @@ fn a_click_does_not_reach_what_is_covered() {
     );
 
     // The normal layout would have the keys of an RPC in the heading of the Now pane.
-    assert_covers(window.keys("Esc c Enter e e V"), 0..24, 0..80);
+    let text = window.keys("Esc c Enter e e V").layout().reading_area.expect("it has a text");
+    assert_covers(&mut window, text.top()..text.bottom(), text.left()..text.right());
 }
 
 #[test]

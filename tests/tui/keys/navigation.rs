@@ -12,8 +12,8 @@ use granary::tui::toolkit::scroll::{Extent, Motion, Scroll};
 
 #[test]
 fn the_start_screen_marks_the_selected_server() {
-    let mut window = TestWindow::of(5);
-    window.sees_marked("s1").keys("3").sees_marked("s3");
+    let mut window = TestWindow::of(5).without_colors();
+    window.sees("*s1").keys("3").sees("*s3").misses("*s1");
 }
 
 /// The selection follows the leader only until the user acts on a server.

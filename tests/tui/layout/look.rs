@@ -1,7 +1,7 @@
 //! The clock, the selection and the focus are painted as the window's state has them. Other tests rely on that, and
 //! read whichever of the two is easier to reach.
 
-use crate::support::look::{ClockState, ShownClock, focused_heading, is_marked};
+use crate::support::look::{ClockState, ShownClock, focused_heading};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::tui::state::Pane;
@@ -9,12 +9,12 @@ use granary::tui::state::Pane;
 #[test]
 fn the_top_line_shows_the_state_of_the_clock_and_the_tick() {
     for (keys, state, words) in [
-        ("", ClockState::Paused, " PAUSED  tick    0 "),
-        ("s s s", ClockState::Paused, " PAUSED  tick    3 "),
-        ("t s e", ClockState::Paused, " PAUSED  in tick 2 "),
-        ("s s s b", ClockState::InPast, " IN PAST tick    2 "),
-        ("s space", ClockState::Running, " RUN x1  tick    1 "),
-        ("s s b space", ClockState::Running, " RUN x1  tick    1 "),
+        ("", ClockState::Paused, " PAUSED  tick 0"),
+        ("s s s", ClockState::Paused, " PAUSED  tick 3"),
+        ("t s e", ClockState::Paused, " PAUSED  in tick 2"),
+        ("s s s b", ClockState::InPast, " IN PAST tick 2"),
+        ("s space", ClockState::Running, " RUN x1  tick 1"),
+        ("s s b space", ClockState::Running, " RUN x1  tick 1"),
     ] {
         for (width, height) in [(40, 12), (80, 24), (120, 40), (200, 60)] {
             let mut window = TestWindow::of(5).sized(width, height);
@@ -33,9 +33,14 @@ fn only_the_selected_server_is_marked() {
         let mut window = after(5, "elect s1; settle");
         window.keys(view);
         for (key, selected) in [("3", 3), ("5", 5), ("F", 1)] {
-            let shown = window.keys(key).assert_selected(selected).shown();
-            assert!(shown.contains(&format!("▌s{selected}")), "{shown}");
-            let marked = (1..=5).filter(|server| is_marked(&shown, &format!("s{server}  ")));
+            let names: Vec<_> = window.keys(key).assert_selected(selected).rows().names().collect();
+            let (frame, band) = (window.frame(), window.app.preferences.theme.row().bg);
+            let marked = names.iter().filter(|(_, name)| Some(frame[(0, name.y)].bg) == band);
+            assert_eq!(marked.map(|(server, _)| server.0).collect::<Vec<_>>(), [selected]);
+
+            let shown =
+                TestWindow { app: window.app.clone(), size: window.size }.without_colors().shown();
+            let marked = (1..=5).filter(|server| shown.contains(&format!("*s{server} ")));
             assert_eq!(marked.collect::<Vec<_>>(), [selected], "{shown}");
         }
     }
@@ -44,7 +49,7 @@ fn only_the_selected_server_is_marked() {
 #[test]
 fn only_the_focused_pane_has_a_heavy_heading() {
     let mut window = after(5, "elect s1; settle").sized(200, 60);
-    let panes = [(Pane::Network, "Network"), (Pane::Why, "Why")];
+    let panes = [(Pane::Network, "Messages"), (Pane::Why, "Why")];
     for (focused, name) in panes {
         window.press_until("Tab", |it| it.focused_pane() == focused).sees(&format!("━ {name} ━"));
         for (pane, name) in panes {

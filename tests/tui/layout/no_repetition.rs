@@ -24,13 +24,5 @@ fn the_client_line_keeps_what_clients_has_no_room_for() {
     assert!(oldest.contains("=on at s1") && !oldest.contains("k20"), "{oldest}");
 
     let mut window = after(5, "elect s1; settle; submit \"home town\"=Kristiansand");
-    assert!(window.keys("K").row("client").contains("Kristiansand"), "{}", window.shown());
-}
-
-#[test]
-fn why_has_lanes_only_without_time() {
-    let mut window = after(5, "tick 20").sized(200, 50);
-    window.sees("─ Time ").misses("Why s1");
-    window.keys("v").sees("─ States ").sees("Why s1");
-    window.keys("v").misses("─ Time ").sees("Why s1");
+    window.keys("K").sees("home town=Kristiansand at s1");
 }

@@ -1,8 +1,8 @@
 //! A number that is cut, covered or joined to another would read as a different one.
 
+use crate::support::look::server_status;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::{blank, text};
-use crate::support::window::scenarios::after;
 use granary::tui::toolkit::pen::Pen;
 use granary::tui::toolkit::theme::Theme;
 use ratatui::layout::Rect;
@@ -35,11 +35,6 @@ fn a_text_is_never_cut_inside_a_number() {
 }
 
 #[test]
-fn a_cut_does_not_cover_a_timer() {
-    at_end("seed 29\ntick 26\nisolate leader\ntick 2").sized(60, 20).sees(" 13").misses("1╳");
-}
-
-#[test]
 fn a_term_stands_apart_from_its_neighbours() {
     let log = "1 ".repeat(20);
     for (servers, term) in [(3, 100), (7, 100), (11, 2), (11, 100)] {
@@ -49,9 +44,8 @@ fn a_term_stands_apart_from_its_neighbours() {
         for width in [60, 80] {
             let mut window = at_end(&play).sized(width, 32);
             for id in 1..=servers {
-                let row = window.row(&format!("s{id} "));
-                let before_log = row.split([' ', '│']).take_while(|word| !word.contains('▏'));
-                assert!(before_log.map(str::parse).any(|word| word == Ok(term)), "{row}");
+                let shown = window.shown();
+                assert!(server_status(&shown, id).ends_with(&format!(" {term}")), "{shown}");
             }
         }
     }
@@ -62,19 +56,12 @@ fn the_index_under_the_cursor_touches_no_other() {
     let mut window = at_end(&format!("cluster 1\npreset s1 log=[{}]", "1 ".repeat(103)));
     window.keys("1 Right");
     for cursor in (99..=103).rev() {
-        let row = window.row("role");
+        let row = window.row("messages");
         let indexes: Vec<u64> =
-            row.split([' ', '#', '│']).filter_map(|word| word.parse().ok()).collect();
+            row.split([' ', '#', '-']).filter_map(|word| word.parse().ok()).collect();
         assert!(indexes.contains(&cursor) && indexes.iter().all(|index| *index < 105), "{row}");
         window.keys("Left");
     }
-}
-
-#[test]
-fn votes_stand_beside_the_role_and_are_counted_once() {
-    after(5, "timeout s1 17; elect s1").sees("CANDIDATE ▮▯▯ 1    17");
-    after(7, "elect s1").sees("CANDIDATE 1/7 1");
-    after(7, "elect s1").sized(120, 40).sees("CANDIDATE 1/7 1").misses("   1 of 7 votes");
 }
 
 #[test]
@@ -90,5 +77,8 @@ fn an_old_entry_on_a_majority_is_not_said_to_lack_copies() {
 fn a_check_is_not_explained_by_a_later_snapshot() {
     let play = "cluster 3\nset election off\nelect s1; settle; isolate s3; submit x=1; flush; heal
         submit x=2; deliver s1->s3; deliver s3->s1; deliver s1->s3; snapshot s3";
-    at_end(play).sized(100, 24).sees("s3 found a match").misses("✓ snapshot");
+    let mut window = at_end(play).sized(100, 24);
+    window.sees("s3's log now matches");
+    let entries = window.entries_of(3);
+    assert!(entries.iter().all(|entry| entry.highlight.is_none()), "{}", window.shown());
 }

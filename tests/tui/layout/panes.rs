@@ -1,9 +1,11 @@
 //! Pane layout at each screen size.
 
+use crate::support::window::TestWindow;
 use crate::support::window::scenarios::plain_layout;
 use granary::tui::state::Pane;
-use granary::tui::state::Pane::{Logs, Network, Server, Store, Time, Why};
+use granary::tui::state::Pane::{Logs, Server, Store, Time, Variables, Why};
 use granary::tui::state::layout::{Layout, ReadingSpace, SIZE_MAX, SizeClass};
+use granary::tui::toolkit::picture::placed::Part;
 use ratatui::layout::Rect;
 
 type Size = (u16, u16);
@@ -39,27 +41,27 @@ fn the_drawn_area_has_a_maximum_size() {
 fn panes_have_their_expected_places_at_the_four_standard_sizes() {
     type Row = (Size, &'static [(Pane, [u16; 4])]);
     let table: [Row; 4] = [
-        ((60, 20), &[(Logs, [0, 1, 60, 7]), (Network, [0, 8, 22, 11]), (Why, [23, 8, 37, 11])]),
-        ((80, 24), &[(Logs, [0, 1, 80, 7]), (Network, [0, 9, 29, 14]), (Why, [30, 9, 50, 14])]),
+        ((60, 20), &[(Logs, [0, 1, 60, 7]), (Store, [39, 9, 21, 10]), (Why, [0, 9, 37, 10])]),
+        ((80, 24), &[(Logs, [0, 1, 80, 12]), (Store, [52, 14, 28, 9]), (Why, [0, 14, 50, 9])]),
         (
             (120, 40),
             &[
-                (Logs, [0, 1, 120, 12]),
-                (Network, [0, 14, 51, 17]),
-                (Store, [0, 31, 51, 8]),
-                (Time, [53, 14, 67, 7]),
-                (Why, [53, 21, 67, 18]),
+                (Logs, [0, 1, 120, 17]),
+                (Store, [74, 19, 46, 14]),
+                (Variables, [74, 33, 46, 6]),
+                (Time, [0, 19, 72, 7]),
+                (Why, [0, 26, 72, 13]),
             ],
         ),
         (
             (200, 60),
             &[
-                (Logs, [0, 1, 200, 17]),
-                (Network, [0, 19, 70, 40]),
-                (Why, [72, 19, 66, 24]),
-                (Server, [141, 19, 59, 18]),
-                (Store, [141, 37, 59, 22]),
-                (Time, [72, 43, 66, 16]),
+                (Logs, [0, 1, 200, 22]),
+                (Store, [146, 24, 54, 29]),
+                (Variables, [146, 53, 54, 6]),
+                (Server, [85, 24, 59, 19]),
+                (Why, [0, 24, 83, 19]),
+                (Time, [0, 43, 144, 16]),
             ],
         ),
     ];
@@ -78,7 +80,7 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
 
 #[test]
 fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
-    for (size, lines) in [((60, 20), 7), ((80, 24), 7), ((120, 40), 8), ((200, 60), 9)] {
+    for (size, lines) in [((60, 20), 6), ((80, 24), 5), ((120, 40), 8), ((200, 60), 9)] {
         let (without, with) = (
             plain_layout(size, 5, ReadingSpace::Nothing),
             plain_layout(size, 5, ReadingSpace::Text(4)),
@@ -87,7 +89,7 @@ fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
         let bottom = |layout: &Layout| layout.place(Why).map(|place| place.area.bottom());
         assert_eq!(bottom(&without), bottom(&with), "{size:?}");
         assert_eq!(without.place(Logs), with.place(Logs));
-        assert_eq!(without.place(Network), with.place(Network));
+        assert_eq!(without.place(Store), with.place(Store));
     }
 }
 
@@ -130,5 +132,36 @@ fn panes_stay_on_screen_without_overlap_and_always_include_logs_and_why() {
                 }
             }
         }
+    }
+}
+
+#[test]
+fn the_list_of_messages_takes_the_place_of_the_large_store() {
+    let mut window = TestWindow::of(5);
+    window.keys("1 t K 2 <");
+    assert!(window.layout().place(Pane::Network).is_some(), "{}", window.shown());
+    window.keys("1");
+    assert!(window.layout().place(Pane::Network).is_none(), "{}", window.shown());
+    assert!(window.layout().place(Pane::Store).is_some(), "{}", window.shown());
+}
+
+#[test]
+fn tab_skips_the_list_of_messages_in_a_role_play() {
+    let mut window = TestWindow::of(5);
+    window.line("be s2");
+    for _ in 0..4 {
+        assert_ne!(window.keys("Tab").focused_pane(), Pane::Network);
+    }
+}
+
+#[test]
+fn rows_that_do_not_fit_are_announced_at_the_end_where_they_are_missing() {
+    let mut window = TestWindow::of(9).sized(40, 12);
+    for (key, is_at_top) in [("1", false), ("9", true)] {
+        let rows = window.keys(key).rows();
+        let marks = rows.labels.iter().filter(|label| label.part == Part::Trunk);
+        let end = if is_at_top { rows.names().next() } else { rows.names().last() };
+        let (_, name) = end.expect("there are rows");
+        assert_eq!(marks.map(|mark| mark.area.y).collect::<Vec<_>>(), [name.y]);
     }
 }

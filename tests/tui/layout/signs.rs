@@ -22,21 +22,14 @@ fn current_legend(window: &mut TestWindow) -> String {
 
 #[test]
 fn the_legend_begins_with_the_signs_on_the_screen() {
-    let (deleted, votes) = ("was deleted or lost", "needs one more");
+    let (committed, votes) = ("its log is committed up to here", "the votes or copies so far");
     let legend = current_legend(&mut after(3, REPAIR));
-    assert!(legend.contains(deleted) && !legend.contains(votes), "{legend}");
+    assert!(legend.contains(committed) && !legend.contains(votes), "{legend}");
     let mut window = after(3, "elect s1");
     window.app.preferences.theme = Theme::new(Palette::Never, true);
     let legend = current_legend(&mut window);
-    assert!(legend.contains(votes) && !legend.contains(deleted), "{legend}");
+    assert!(legend.contains(votes) && !legend.contains(committed), "{legend}");
     window.keys("Tab").sees("run or pause the clock");
-}
-
-#[test]
-fn the_legend_explains_that_the_window_is_in_the_past() {
-    let meaning = "you have gone back";
-    assert!(!current_legend(&mut after(3, "tick 2")).contains(meaning));
-    assert!(current_legend(after(3, "tick 2").keys("b")).contains(meaning));
 }
 
 #[test]
@@ -63,7 +56,7 @@ fn the_picture_for_a_slide_has_only_the_logs() {
     };
     assert_eq!(name, "a.logs.svg");
     assert!(text.contains(">deleted x=") && text.contains("x=5") && text.contains("LEADER"));
-    for word in [ClockState::Paused.label(), "Network", "help", "timer", "store", "client"] {
+    for word in [ClockState::Paused.label(), "Store", "help", "timer", "store", "client"] {
         assert!(!text.contains(word), "{word}");
     }
     assert!(text.contains("never committed"), "{text}");

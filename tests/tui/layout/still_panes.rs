@@ -1,22 +1,22 @@
-//! No pane moves in free play, and none but Why while a play is read. A large window makes the picture larger.
+//! No border moves while the cluster runs, and none but that of Why while a play is read.
 
+use crate::support::effort::short_or_long;
 use crate::support::lectures::lectures;
-use crate::support::look::{FOCUS_RULE, MARK, PLAIN_RULE};
+use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
-use crate::support::window::scenarios::after;
 use granary::session::{LESSONS, all_shipped};
 use granary::tui::state::Pane;
-use std::collections::BTreeMap;
+use ratatui::layout::Rect;
 
 const SIZES: [(u16, u16); 7] =
     [(60, 20), (80, 24), (100, 30), (120, 30), (120, 40), (160, 45), (200, 50)];
-const TITLES: [&str; 7] = ["Servers", "Logs", "Store", "Network", "Clients", "Time", "States"];
+const TITLES: [&str; 5] = ["Store", "Clients", "Variables", "Time", "States"];
 /// More pages than any play has.
 const PAGES_MAX: usize = 200;
 
-/// Where each title is on the screen, the areas of Logs and Network, and the corner of the page.
-fn places(window: &mut TestWindow) -> String {
+/// Where each of these titles is painted.
+fn title_places(window: &mut TestWindow, titles: &[&str]) -> String {
     let shown = window.shown().replace(FOCUS_RULE, &PLAIN_RULE.to_string());
     let place_of = |title: &str| {
         let mut lines = shown.lines().enumerate();
@@ -24,15 +24,35 @@ fn places(window: &mut TestWindow) -> String {
             Some((line.split_once(&format!("─ {title} "))?.0.chars().count(), row))
         })
     };
-    // In a narrow window, a caption can take the place of the titles beside Servers.
-    let titles = TITLES.iter().filter(|it| window.size.0 >= 80 || !["Logs", "Store"].contains(it));
-    let titles: Vec<_> = titles.map(|title| (title, place_of(title))).collect();
+    format!("{:?}", titles.iter().map(|title| (title, place_of(title))).collect::<Vec<_>>())
+}
+
+/// The top, left and right borders of an area. A long status line may cover its last lines.
+fn edges(area: Rect) -> [u16; 3] {
+    [area.top(), area.left(), area.right()]
+}
+
+/// What a page turn must not move: the rows, the panes beside the page, and the page itself.
+fn places(window: &mut TestWindow) -> String {
     let layout = window.layout();
-    let areas = [Pane::Logs, Pane::Network].map(|pane| layout.inner(pane));
-    format!(
-        "{titles:?} {areas:?} {:?}",
-        layout.reading_area.map(|area| (area.x, area.y, area.width))
-    )
+    let (rows, page) = (layout.inner(Pane::Logs), layout.reading_area.map(edges));
+    format!("{} {rows} {page:?}", title_places(window, &TITLES))
+}
+
+/// Every border, both as it is laid out and as it is painted.
+fn borders(window: &mut TestWindow) -> String {
+    let layout = window.layout();
+    let panes: Vec<_> = layout.places.iter().map(|it| (it.pane, edges(it.area))).collect();
+    let titles = title_places(window, &["Now", "Why"]);
+    format!("{panes:?} {} {titles} {}", layout.client_line, places(window))
+}
+
+/// Clusters and sizes for the tests that compare every frame of a run.
+fn windows() -> impl Iterator<Item = TestWindow> {
+    let cases = [3, 5, 7].into_iter().flat_map(|servers| SIZES.map(|size| (servers, size)));
+    cases
+        .step_by(short_or_long(4, 1))
+        .map(|(servers, (width, height))| TestWindow::of(servers).sized(width, height))
 }
 
 fn assert_panes_stay(mut window: TestWindow, name: &str) {
@@ -48,23 +68,53 @@ fn assert_panes_stay(mut window: TestWindow, name: &str) {
 }
 
 #[test]
-fn no_pane_moves_in_a_demonstration_with_the_clock_running() {
-    for (servers, (width, height)) in
-        [3, 5, 7].into_iter().flat_map(|it| [(it, (80, 24)), (it, (120, 30))])
-    {
+fn no_border_moves_in_a_demonstration_with_the_clock_running() {
+    // The demonstration takes the split that Now proposes, and the smallest window has no room for Now.
+    for mut window in windows().filter(|it| it.size.0 >= 80 || it.view().node_count() < 7) {
         let mut first = None;
         let mut frame_count = 0;
-        demonstrate(&mut TestWindow::of(servers).sized(width, height), |window| {
-            // Completions cover Now and Why while a line is typed.
+        demonstrate(&mut window, |window| {
+            // The welcome stands in the place of Now and Why, and so do the completions of a typed line.
             if window.shown().contains(" Welcome ") || window.app.ui.prompt.is_open() {
                 return;
             }
-            let titles = ["─ Store ", "─ Now ", "─ Why "].map(|it| window.position_of(it));
-            let now = (places(window), titles);
+            let now = borders(window);
             assert_eq!(*first.get_or_insert(now.clone()), now, "\n{}", window.shown());
             frame_count += 1;
         });
         assert!(frame_count > 150, "only {frame_count} frames were compared");
+    }
+}
+
+#[test]
+fn no_border_moves_at_a_tick_or_at_a_milestone() {
+    let actions = [
+        "",
+        "repeat 14: submit k$i=on",
+        "crash leader",
+        "restart s1",
+        "isolate leader; submit city=Bergen",
+        "submit name=Ada",
+        "heal",
+    ];
+    for (key, presses) in [("s", 25), ("n", 5)] {
+        for mut window in windows() {
+            let first = borders(window.keys("t"));
+            for action in actions {
+                if !action.is_empty() {
+                    window.line(action);
+                    assert!(!window.app.ui.prompt.is_open(), "{}", window.shown());
+                }
+                for _ in 0..presses {
+                    assert_eq!(
+                        borders(window.keys(key)),
+                        first,
+                        "`{key}` after `{action}`:\n{}",
+                        window.shown()
+                    );
+                }
+            }
+        }
     }
 }
 
@@ -80,33 +130,25 @@ fn no_pane_moves_at_a_page_turn_of_a_lesson_or_a_figure() {
 }
 
 #[test]
-fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
+fn in_the_presenter_view_the_rows_keep_their_area_at_a_page_turn() {
     for play in LESSONS.iter().chain(lectures()) {
         for (width, height) in [(80, 24), (120, 30), (200, 50)] {
-            let mut window = TestWindow::shipped(play.name).sized(width, height).without_colors();
-            window.keys("V");
-            // A server that joins needs a seat, so the ring changes then.
-            let mut row_by_count = BTreeMap::new();
-            for _ in 0..PAGES_MAX {
-                let shown = window.shown();
-                // An alarm and a role play leave the presenter view, and the picture of the members replaces the ring.
-                let shows_members = shown.contains("Copies of ") || shown.contains("Votes for ");
-                if !shown.contains("─ Servers ─") && !shows_members {
-                    // The first bracket of the screen belongs to the card at the top of the ring.
-                    let is_card = |line: &str| {
-                        // The mark of the selection replaces a bracket, except in the table of servers.
-                        let line = line.replace(&format!("{MARK}s"), " s").replace(MARK, "[");
-                        line.chars().skip_while(|it| *it != '[').take(4).any(|it| it == 's')
-                    };
-                    let row = shown.lines().position(is_card);
-                    let first_row = row_by_count.entry(window.view().node_count()).or_insert(row);
-                    assert_eq!(row, *first_row, "{}:\n{shown}", play.name);
+            let mut window = TestWindow::shipped(play.name).sized(width, height);
+            let first = window.keys("V").layout().inner(Pane::Logs);
+            window.press_until("PgDn", |window| {
+                // An alarm and a role play leave the presenter view.
+                let ui = &window.app.ui;
+                if ui.top_pane() != Some(Pane::Alarm) && ui.role_play.played().is_none() {
+                    assert_eq!(
+                        window.layout().inner(Pane::Logs),
+                        first,
+                        "{}:\n{}",
+                        play.name,
+                        window.shown()
+                    );
                 }
-                if window.app.simulation.narrator().next_statement().is_none() {
-                    break;
-                }
-                window.keys("PgDn");
-            }
+                window.is_at_end_of_play()
+            });
         }
     }
 }
@@ -130,36 +172,6 @@ fn no_pane_moves_in_a_teachers_own_play() {
     );
     for (width, height) in SIZES {
         assert_panes_stay(TestWindow::playing(&play).sized(width, height), "the play");
-    }
-}
-
-#[test]
-fn from_100_columns_on_network_has_at_least_39() {
-    for (width, height) in [(100, 20), (100, 24), (119, 50), (120, 30), (135, 37), (190, 30)] {
-        for mut window in [TestWindow::of(5), TestWindow::shipped("lessons/first-election")] {
-            window.size = (width, height);
-            assert!(window.layout().inner(Pane::Network).width >= 39, "{}", window.shown());
-        }
-    }
-}
-
-#[test]
-fn in_a_large_window_network_is_about_as_wide_as_it_is_high() {
-    for (width, height) in [(180, 50), (200, 50), (200, 60), (240, 60), (300, 80)] {
-        let area = TestWindow::of(5).sized(width, height).layout().inner(Pane::Network);
-        // A cell is twice as high as it is wide.
-        assert!(area.width.abs_diff(2 * area.height) <= area.width / 8, "{width}x{height}: {area}");
-    }
-}
-
-#[test]
-fn in_a_large_window_an_entry_has_its_command_below_its_term() {
-    for keys in ["", "V"] {
-        let mut window = after(5, "elect s1; settle; submit Town=Ulm; settle").sized(180, 50);
-        let (column, row) = window.keys(keys).position_of("▏ Town=Ulm");
-        let above: String =
-            (0..3).map(|x| window.frame()[(column + x, row - 1)].symbol().to_owned()).collect();
-        assert_eq!(above, "▏1✓", "{}", window.shown());
     }
 }
 

@@ -4,11 +4,12 @@ use crate::support::effort::short_or_long;
 use crate::support::lectures::lecture_names;
 use crate::support::look::without_marks;
 use crate::support::window::TestWindow;
-use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
 use granary::tui::features::presenter;
 use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::{Ink, Mark, Part};
+use granary::tui::toolkit::picture::{Condition, Notice, TimerState};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use ratatui::buffer::Cell;
@@ -28,13 +29,23 @@ fn an_earlier_ok_does_not_stand_above_a_question() {
     at_text("lecture", 19).sees("ok after 3 ticks").keys("PgDn").sees("hear?").misses("x=3 at s3");
 }
 
+/// Whether some count in the rows has the number that it needs. Its words and its meter both come from that.
+fn shows_majority(window: &mut TestWindow) -> bool {
+    window.picture().rows.iter().any(|row| {
+        let counts = [row.votes, row.copies.map(|(_, count)| count), row.confirmations];
+        let mut voters = counts.into_iter().flatten().flat_map(|it| [it.voters, it.new_voters]);
+        voters.any(|voters| voters.is_some_and(|it| it.needed.is_some()))
+    })
+}
+
 #[test]
 fn the_size_of_a_majority_is_not_shown_until_the_answer() {
     at_text("lecture", 14).sees("x=3 at s3  waits").misses("needs 3");
     for number in 4..=9 {
-        at_text("lessons/first-election", number).sees("▮").misses("▯").misses("needs 3");
+        let mut window = at_text("lessons/first-election", number);
+        assert!(!shows_majority(window.sees_remark(5, " vote")), "{}", window.shown());
     }
-    at_text("lessons/more-than-half-of-all", 10).sees("▮▮▯");
+    assert!(shows_majority(at_text("lessons/more-than-half-of-all", 10).sees("needs 3")));
 }
 
 #[test]
@@ -65,9 +76,27 @@ fn a_different_split_vote_is_told_from_the_one_that_was_asked_for() {
 
 /// Whether an entry has the mark of a conflict, or the legend explains it.
 fn marks_conflict(window: &mut TestWindow) -> bool {
+    window.rows().entries.iter().any(|entry| entry.mark == Some(Mark::Conflict))
+        || window.shown().contains("! conflict")
+}
+
+/// At a question, the rows have the servers' state, but nothing that an observer concludes from it.
+fn assert_no_conclusions(window: &mut TestWindow) {
     let shown = window.shown();
-    let mut after_marks = shown.split('!').skip(1);
-    after_marks.any(|rest| rest.starts_with(char::is_numeric) || rest.starts_with(" conflict"))
+    let picture = window.picture();
+    for row in &picture.rows {
+        let conclusions = [
+            row.status.condition == Some(Condition::Stale),
+            row.status.cut_off.is_some(),
+            row.timer.is_some_and(|timer| timer.state == TimerState::First),
+            row.open_vote.is_some_and(|vote| vote.fate.is_some()),
+            row.copies.is_some() || row.confirmations.is_some(),
+            !row.refused.is_empty(),
+        ];
+        assert_eq!(conclusions, [false; 6], "{}:\n{shown}", row.name);
+    }
+    let is_verdict = |it: &Notice| matches!(it, Notice::NoQuorum | Notice::Violation(_));
+    assert!(!picture.notices.iter().any(is_verdict), "{shown}");
 }
 
 #[test]
@@ -103,6 +132,10 @@ fn no_shipped_question_is_answered_by_a_mark_or_a_count() {
                     }
                     if is_open {
                         window.misses("▯").misses("needs 3").misses("needs 2");
+                        assert!(!shows_majority(&mut window), "{}", window.shown());
+                    }
+                    if is_question(index) {
+                        assert_no_conclusions(&mut window);
                     }
                 }
                 if window.app.simulation.narrator().next_statement().is_none() {
@@ -142,28 +175,36 @@ fn a_teachers_question_hides_conflicts_unless_the_text_refers_to_the_mark() {
 
 #[test]
 fn a_split_vote_is_not_announced_on_the_page_before_the_question() {
-    at_text("lessons/nobody-wins", 4).sees("heard s1 first").misses("split vote");
-    at_text("lessons/nobody-wins", 6).sees("split vote in term 1");
-    at_text("lessons/time", 5).sees("split vote in term 10");
+    let mut window = at_text("lessons/nobody-wins", 4).sized(200, 60);
+    window.sees("heard s1 first").misses("split").misses("cannot get enough votes");
+    // Closing a page brings the Now pane back.
+    window.keys("Esc").sees("cannot get enough votes").misses("vote is split");
+}
+
+/// How many messages on the wires have this word in their label.
+fn message_labels(window: &mut TestWindow, word: &str) -> usize {
+    let labels = window.rows().labels.into_iter();
+    labels.filter(|it| matches!(it.part, Part::Message(_)) && it.text.contains(word)).count()
 }
 
 #[test]
 fn the_lecture_draws_heartbeats_where_it_speaks_of_them() {
     let mut window = at_text("lecture", 13).sized(120, 30);
-    window.sees("s3 sends heartbeats").keys("V").sees("4 heartbeats");
-    assert_eq!(network_lines(&mut window).concat().matches("heartbeat").count(), 4);
+    window.sees("s3 sends heartbeats");
+    assert_eq!(message_labels(&mut window, "heartbeat"), 4, "{}", window.shown());
 }
 
 #[test]
 fn replies_in_flight_do_not_answer_a_question() {
     let mut window = at_text("lessons/nobody-wins", 5).sized(120, 30);
+    // Each branch labels one of its messages. The colour of a refusal would tell as much as its word.
     let counts = |window: &mut TestWindow| {
-        let picture = network_lines(window.sees("8 in flight")).concat();
-        ["reply", "no"].map(|word| picture.matches(word).count())
+        let has_alert = window.rows().labels.iter().any(|label| label.ink == Ink::Alert);
+        (["reply", "no"].map(|word| message_labels(window, word)), has_alert)
     };
-    assert_eq!(counts(&mut window), [8, 0]);
-    assert_eq!(counts(window.keys("PgDn")), [0, 8]);
-    assert_eq!(counts(window.keys("PgDn").sees("another split vote?")), [8, 0]);
+    assert_eq!(counts(&mut window), ([5, 0], false));
+    assert_eq!(counts(window.keys("PgDn")), ([0, 5], true));
+    assert_eq!(counts(window.keys("PgDn").sees("another split vote?")), ([5, 0], false));
     for (note, question, is_shown) in [
         ("Look.", "Who wins?", false),
         ("Look.", "Does s3 grant s1 its vote, or refuse it?", false),
@@ -174,9 +215,11 @@ fn replies_in_flight_do_not_answer_a_question() {
         );
         let mut window = TestWindow::playing(&play).sized(160, 45);
         window.keys("PgDn");
-        for keys in ["PgDn", "d"] {
-            let picture = network_lines(window.keys(keys)).concat();
-            assert_eq!(["yes", "no"].map(|it| picture.contains(it)), [is_shown; 2], "{picture}");
+        for keys in ["PgDn", "v", "Tab", "Tab", "Tab"] {
+            // This covers the wires, the ring and the list of messages.
+            let shown = window.keys(keys).shown();
+            let has_word = |word| shown.split(|it: char| !it.is_alphabetic()).any(|it| it == word);
+            assert_eq!(["yes", "no"].map(has_word), [is_shown; 2], "{shown}");
         }
     }
 }
@@ -216,7 +259,8 @@ fn panes_around(start: &str, note: &str, words: &str) -> Vec<Vec<Cell>> {
     for keys in ["", "PgDn"] {
         let layout = window.keys(keys).layout();
         let frame = window.frame();
-        for area in [layout.header, layout.inner(Pane::Network), layout.inner(Pane::Logs)] {
+        let others = [Pane::Logs, Pane::Store, Pane::Variables].map(|pane| layout.inner(pane));
+        for area in others.into_iter().chain([layout.header]) {
             panes.push(area.positions().map(|position| frame[position].clone()).collect());
         }
     }
@@ -243,7 +287,7 @@ fn the_words_of_a_question_reveal_no_more_than_neutral_ones() {
         // A question may point at servers in the logs. That must not bring up a message, or the result of its check.
         let pointing = panes_around(&start, note, "[s1, s2, s3 and s4]");
         for (shown, expected) in pointing.iter().zip(&neutral) {
-            let marks = |cells| text(cells).replace(|it| !"!«✓✗▶◀▲▼▷◁△▽".contains(it), "");
+            let marks = |cells| text(cells).replace(|it| !"!«✓✗×►◄".contains(it), "");
             assert_eq!(marks(shown), marks(expected), "a pointer after {start}; {note}");
         }
     }

@@ -79,8 +79,12 @@ fn the_list_shows_all_lessons_at_once() {
 #[test]
 fn the_lesson_list_returns_to_the_users_own_run_from_anywhere_in_a_play() {
     let mut window = TestWindow::of(3);
-    window.line("elect s2").keys("s s s").sees("s2 leads");
-    window.keys("L 1 Enter PgDn PgDn PgDn L").sees("u go back").keys("u").sees("s2 leads");
+    window.line("elect s2").keys("s s s").assert_status(2, "LEADER 1");
+    window
+        .keys("L 1 Enter PgDn PgDn PgDn L")
+        .sees("u go back")
+        .keys("u")
+        .assert_status(2, "LEADER 1");
     window.keys("L").misses("u go back").keys("u").sees("nothing was open before this");
 }
 
@@ -93,8 +97,8 @@ fn the_lesson_list_switches_back_to_the_previous_run() {
         .line("new")
         .line("elect s3")
         .keys("s s s")
-        .sees("s3 leads");
-    window.keys("L u").sees("s2 leads").keys("L u").sees("s3 leads");
+        .assert_status(3, "LEADER 1");
+    window.keys("L u").assert_status(2, "LEADER 1").keys("L u").assert_status(3, "LEADER 1");
 }
 
 #[test]

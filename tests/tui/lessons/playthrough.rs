@@ -5,9 +5,7 @@ use crate::structure::texts::Phrase;
 use crate::support::lectures::lectures;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{
-    assert_reads, at_task, first_task, in_one_line, reading_text,
-};
+use crate::support::window::lessons::{assert_reads, at_task, first_task, reading_text};
 use granary::cluster::NodeView;
 use granary::play::lesson::task;
 use granary::play::parse_play;
@@ -128,11 +126,9 @@ fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
     }
 }
 
-/// Each play is read twice, with and without its markup, and the tables must differ only by the tags.
+/// Each page is drawn twice, open and closed, and must show the same entries and as many commands.
 #[test]
-fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
-    // Eight entries with their commands leave no room.
-    const WITHOUT_ROOM: &str = "figure-6";
+fn the_tags_of_shipped_texts_fit_in_the_rows_and_push_no_entry_out() {
     for play in all_shipped().filter(|play| !Phrase::all_in(play.text).is_empty()) {
         let mut window = TestWindow::playing(play.text);
         let mut texts_that_point = 0;
@@ -157,14 +153,7 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
                 plain.app.ui.lesson.set_closed(true);
                 plain.app.ui.show_stores(window.layout().place(Pane::Store).is_some());
                 plain.app.ui.selection = window.app.ui.selection;
-                // The note on a deletion has priority over a tag.
-                let has_deletion = plain.shown().lines().take(12).any(|row| {
-                    row.contains("✗ ")
-                        && ["deleted", "gone", "lost"].iter().any(|it| row.contains(it))
-                });
-                if play.name != WITHOUT_ROOM && !has_deletion {
-                    assert_only_tags_are_added(&mut window, &mut plain, &phrases);
-                }
+                assert_only_tags_are_added(&mut window, &mut plain, &phrases);
             }
             window.keys("PgDn");
             if window.status_line().contains("the end of th") {
@@ -177,57 +166,16 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
 
 fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, phrases: &[Phrase]) {
     for phrase in phrases.iter().filter(|phrase| !phrase.tag.is_empty()) {
-        let rows: Vec<_> =
-            phrase.servers.iter().map(|server| window.row(&format!("{server} "))).collect();
-        let tags: Vec<_> =
-            rows.iter().filter_map(|row| row.split_once(['←', '┐', '┤', '┘'])).collect();
-        let worded_count = tags.iter().filter(|(_, tag)| tag.contains(phrase.tag)).count();
-        assert_eq!(
-            (tags.len(), worded_count),
-            (rows.len(), 1),
-            "{}\n{}",
-            phrase.tag,
-            window.shown()
-        );
+        let first = phrase.servers.iter().min().expect("it names a server");
+        window.sees_remark(first.0, phrase.tag);
     }
-    let servers: Vec<_> = window.view().nodes().map(NodeView::id).collect();
-    let has_strip = window.row("─ Servers").contains("Store");
-    for server in servers {
-        let name = format!("{server} ");
-        let own_refusal = format!("{server} refused");
-        let row = window.row(&name);
-        let plain_row = plain.row(&name);
-        let has_store = has_strip && plain_row.matches('│').count() > 1;
-        // The note on a check may cover the store of the plain row.
-        let row = match row.rsplit_once('│') {
-            Some((without_store, _)) if has_strip && !has_store && row.matches('│').count() > 1 => {
-                without_store.to_owned()
-            }
-            _ => row,
-        };
-        // A note on an election or a check is left out to make room for a tag.
-        let cells = |row: &str| {
-            // In a wide window, the row has no store.
-            let (row, store) = row.rsplit_once('│').filter(|_| has_store).unwrap_or((row, ""));
-            let row = row.replace('│', " ");
-            let notes = ["←", "┐", "┤", "┘", &own_refusal, "refused", "no to", "matchIndex", " ? "];
-            let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
-            // Only the word `no-op` and the spaces around a command give way to a tag.
-            let log = row[..end]
-                .replace("no-op", "")
-                .replace('▏', " ")
-                .replace('!', " !")
-                .replace('✓', "✓ ");
-            in_one_line(&format!("{log} {store}"))
-        };
-        // A page may leave out the marks of a check that it is not about, but it adds none.
-        let store_start = plain_row.rfind('│').filter(|_| has_store).unwrap_or(plain_row.len());
-        let (log, store) = plain_row.split_at(store_start);
-        let unmarked = log.replace('·', "").replace("▸#", "#") + store;
-        if cells(&row) != cells(&unmarked) {
-            assert_eq!(cells(&row), cells(&plain_row), "\n{}", window.shown());
-        }
-    }
+    let entries = |window: &mut TestWindow| {
+        let entries = window.rows().entries;
+        // If not all commands fit, those that a text points at come first.
+        let command_count = entries.iter().filter(|it| !["", "no-op"].contains(&&*it.text)).count();
+        (entries.into_iter().map(|it| (it.server, it.indexes)).collect::<Vec<_>>(), command_count)
+    };
+    assert_eq!(entries(window), entries(plain), "\n{}", window.shown());
 }
 
 #[test]
@@ -265,8 +213,8 @@ note kv \"three\"
 fn while_a_question_is_open_nothing_shows_the_answer() {
     for size in [(80, 24), (60, 20), (120, 40), (200, 60)] {
         let mut window = TestWindow::playing(QUESTION).sized(size.0, size.1);
-        window.keys("PgDn").sees("s1 has 1 of 3 votes").keys("PgDn").sees("s1 has 1 vote");
-        window.misses("of 3 votes").misses("▮▯").misses("because").misses("┈◇");
+        window.keys("PgDn").sees_remark(1, "1 vote").keys("PgDn").sees_remark(1, "1 vote");
+        window.misses("of 3").misses("needs").misses("because").misses("┈◇");
         for key in ["w", "Enter", "["] {
             window.keys(key);
             assert!(
@@ -281,7 +229,7 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
             .keys("Esc Esc Esc")
             .misses("because");
         // A dismissed question frees the keys for the cluster, and PgDn brings it back.
-        window.misses("Who leads next?").keys("3 x").sees("✗ DOWN").keys("u");
+        window.misses("Who leads next?").keys("3 x").assert_status(3, "down 0").keys("u");
         window.sees("Who leads next?").keys("Esc Esc").misses("Who leads next?");
         window.keys("PgDn").sees("Who leads next?").misses("because");
         for letter in ["C", "d"] {
@@ -310,7 +258,7 @@ fn a_wrong_guess_gets_its_reply_first_and_why_shows_the_deciding_event() {
     window.keys("PgUp").sees("between").keys("PgUp").sees("Who leads next?").keys("PgDn PgDn");
     // The old guess stays until a new one is made.
     window.sees("✗ You guessed").keys("PgUp PgUp B PgDn").sees("✓ It was s1.");
-    window.keys("PgDn").sees("three").sees("┬ Store").misses("newest last");
+    window.keys("PgDn").sees("three").sees(" Store ").misses_marked("s1 becomes leader");
 }
 
 #[test]
@@ -533,10 +481,10 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
     window
         .keys("PgDn")
         .sees_marked("three")
-        .sees("checks ok")
+        .misses("VIOLATED")
         .misses("vote-once")
         .misses("rule off");
-    window.keys("PgDn").sees_marked("four").sees("★ s3 leads term 1");
+    window.keys("PgDn").sees_marked("four").assert_status(3, "LEADER 1");
     window.keys("PgUp").sees_marked("three").keys("PgUp").sees_marked("two");
     assert_eq!(window.view().trace_hash(), two);
     window
@@ -623,8 +571,8 @@ fn a_challenge_counts_as_solved_only_when_the_student_solves_it() {
 #[test]
 fn back_at_the_prompt_accepts_the_runs_marks() {
     let mut window = TestWindow::of(3);
-    window.line("mark here").line("elect s1; flush").sees("★ s1 leads").line("back here");
-    window.misses("★ s1 leads").line("back there").sees("there is no moment there");
+    window.line("mark here").line("elect s1; flush").assert_status(1, "LEADER 1").line("back here");
+    window.assert_status(1, "follower 0").line("back there").sees("there is no moment there");
 }
 
 #[test]

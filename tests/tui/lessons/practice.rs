@@ -201,6 +201,10 @@ fn an_append_in_flight_shows_no_placeholder_command() {
     }
 }
 
+fn shows_deletion(window: &mut TestWindow) -> bool {
+    window.rows().labels.iter().any(|label| label.text.contains("deleted"))
+}
+
 /// A deletion on the way to question 2 can be the answer to question 3, or be taken for an effect of the message.
 #[test]
 fn only_the_deletions_after_a_question_are_shown() {
@@ -209,18 +213,14 @@ fn only_the_deletions_after_a_question_are_shown() {
         let mut window = TestWindow::at_play(OpenPlay::named("", play.clone())).sized(120, 30);
         for question in questions(play).into_iter().take(4) {
             window.press_until("PgDn", |it| it.is_at_question());
-            window.misses("✗");
+            assert!(!shows_deletion(&mut window), "{}", window.shown());
             window.keys(&ANSWER_LETTERS[question.right].to_lowercase().to_string());
             let answer = reading_text(&mut window);
-            if ["it deletes #", "it deleted #", "It replaces #"]
+            let tells_deletion = ["it deletes #", "it deleted #", "It replaces #"]
                 .iter()
-                .any(|it| answer.contains(it))
-            {
-                window.sees("✗");
-                shown_count += 1;
-            } else {
-                window.misses("✗");
-            }
+                .any(|it| answer.contains(it));
+            assert_eq!(shows_deletion(&mut window), tells_deletion, "{}", window.shown());
+            shown_count += usize::from(tells_deletion);
         }
     }
     assert!(shown_count > 0);

@@ -1,5 +1,6 @@
 //! How entries show their commands when room is short.
 
+use super::{commands_of, entry_at};
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::first_task;
 use crate::support::window::scenarios::after;
@@ -19,13 +20,14 @@ fn writes_of_a_load_are_shown_whole() {
 #[test]
 fn a_command_is_shown_in_full_when_it_fits() {
     let mut window = after(5, "elect s1; settle; submit set x three").sized(120, 40);
-    window.sees("▏1  x=three");
-    window.line("load 1").line("tick 30").misses("x=three");
+    assert_eq!(commands_of(&mut window, 1), ["no-op", "x=three"]);
 }
 
 #[test]
 fn an_entry_shows_its_command_if_it_fits_and_only_its_term_otherwise() {
     let mut window = after(5, "elect s1; settle; submit food=1; settle");
-    window.sees("1✓ food=1").line("submit a=1; submit b=1; submit c=1 d=1; settle");
-    window.sees("▏1✓▏1✓").misses("…");
+    assert_eq!(commands_of(&mut window, 1), ["no-op", "food=1"]);
+    window.line("submit a=1 b=1 c=1 d=1 e=1; settle");
+    assert_eq!(commands_of(&mut window, 1), ["a=1", "b=1", "c=1", "d=1", "e=1"]);
+    assert_eq!(entry_at(&mut window, 1, 2).text, "");
 }

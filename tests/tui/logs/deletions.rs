@@ -1,11 +1,14 @@
-//! Every deletion is drawn, labelled and explained.
+//! Every deletion has a remark on its row, and is explained.
 
+use super::assert_shows_command;
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::cluster::Action;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
+use granary::ids::NodeId;
 use granary::session::Simulation;
+use granary::tui::toolkit::picture::placed::Part;
 use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::Modifier;
 
@@ -18,21 +21,22 @@ fn repaired() -> TestWindow {
     after(3, &format!("{CONFLICT}; {REPAIR}"))
 }
 
-/// The line below a server's row.
-fn line_below(window: &mut TestWindow, server: &str) -> String {
-    let row = window.row(server);
-    window.shown().lines().skip_while(|line| *line != row).nth(1).expect("a line").to_owned()
+#[track_caller]
+fn assert_no_deletion(window: &mut TestWindow, server: u64) {
+    let remarks = window.text_of(Part::Remark(NodeId(server)));
+    let row = window.picture().row(NodeId(server)).map(|row| row.log.deleted.is_some());
+    let has_word = remarks.contains("deleted") || remarks.contains("lost");
+    assert!(row == Some(false) && !has_word, "{}", window.shown());
 }
 
 #[test]
-fn deleted_entries_stay_in_their_columns_below_the_log() {
+fn a_deletion_names_its_entries_and_strikes_them_through() {
     let mut window = repaired().sized(120, 40);
-    assert!(line_below(&mut window, "s1").ends_with("✗1  x=5   ✗1  y=6  ← s1 deleted these"));
-    let (column, row) = window.position_of("✗1  x=5");
-    assert_eq!(window.position_of("#2  ").0, column + 1);
+    window.sees_remark(1, "deleted x=5 and y=6 (#2-3): term 1, not 2");
+    let [verb, entries] = ["deleted x=5", "x=5 and y=6"].map(|words| window.position_of(words));
     let frame = window.frame();
-    let is_struck = |x| frame[(x, row)].modifier.contains(Modifier::CROSSED_OUT);
-    assert!(!is_struck(column + 1) && is_struck(column + 4));
+    let is_struck = |position| frame[position].modifier.contains(Modifier::CROSSED_OUT);
+    assert!(!is_struck(verb) && is_struck(entries));
 }
 
 #[test]
@@ -42,13 +46,7 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
             let mut window = repaired().sized(width, height);
             window.app.preferences.theme = Theme::new(palette, is_ascii);
             for keys in ["", "V"] {
-                let shown = window.keys(keys).shown();
-                let table: Vec<_> = shown.lines().take(if height < 50 { 5 } else { 6 }).collect();
-                let is_labelled = |line: &&str| line.contains("deleted") || line.contains("gone");
-                // If the rows have no room for the commands, the entries are drawn on the line below them.
-                let has_entries =
-                    |line: &str| line.contains("deleted by s1 ") && line.contains("y=6");
-                assert!(table.iter().any(is_labelled) || shown.lines().any(has_entries), "{shown}");
+                window.keys(keys).sees_remark(1, "deleted");
             }
         }
     }
@@ -58,9 +56,9 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
 fn a_deletion_and_its_sentence_stay_until_the_next_action() {
     for action in ["crash s3", "submit colour=blue", "pause s3", "set loss 1", "elect s3"] {
         let mut window = repaired().sized(120, 40);
-        window.line("tick 2000").sees("s1 deleted these").sees("s1 deleted x=5 and y=6 (#2-3).");
-        window.line(action).misses("s1 deleted these").misses("s1 deleted x=5");
-        window.keys("u").sees("s1 deleted these").sees("s1 deleted x=5 and y=6 (#2-3).");
+        window.line("tick 2000").sees_remark(1, "deleted").sees("s1 deleted x=5 and y=6 (#2-3).");
+        assert_no_deletion(window.line(action).misses("s1 deleted x=5"), 1);
+        window.keys("u").sees_remark(1, "deleted").sees("s1 deleted x=5 and y=6 (#2-3).");
         window.keys("V").sees("s1 deleted x=5 and y=6 (#2-3).");
     }
 }
@@ -68,23 +66,25 @@ fn a_deletion_and_its_sentence_stay_until_the_next_action() {
 #[test]
 fn under_load_a_deletion_stays_for_sixteen_ticks_and_returns_after_stepping_back() {
     let mut window = repaired().sized(200, 40);
-    window.line("load 5; tick 15").sees("s1 deleted").keys("s").misses("s1 deleted");
-    window.keys("b").sees("s1 deleted");
-    assert!(!line_below(window.keys(&"b ".repeat(16)), "s1").contains('✗'), "{}", window.shown());
+    window.line("load 5; tick 15").sees_remark(1, "deleted");
+    assert_no_deletion(window.keys("s").misses("s1 deleted"), 1);
+    window.keys("b").sees_remark(1, "deleted");
+    assert_no_deletion(window.keys(&"b ".repeat(16)), 1);
 }
 
 #[test]
 fn a_loss_stays_until_its_server_restarts() {
     let mut window = after(3, "elect s1; settle; submit x=5; settle; wipe s2").sized(120, 40);
-    window.line("tick 100").sees("s2 lost these");
-    window.line("restart s2; tick 100").misses("s2 lost");
+    window.line("tick 100").sees_remark(2, "lost");
+    assert_no_deletion(window.line("restart s2; tick 100").misses("s2 lost"), 2);
 }
 
 #[test]
 fn a_deletion_goes_when_its_log_changes_again() {
     // The leader's entries do not fit into one append.
     let mut window = after(3, &format!("{CONFLICT}; repeat 300: submit s2 n=$i")).sized(200, 40);
-    window.line(REPAIR).sees("s1 deleted").line("tick 100").misses("s1 deleted");
+    window.line(REPAIR).sees_remark(1, "deleted").line("tick 100").misses("s1 deleted");
+    assert_no_deletion(&mut window, 1);
 }
 
 #[test]
@@ -92,7 +92,8 @@ fn an_old_loss_does_not_hide_that_the_cluster_has_no_leader() {
     let crashes = "elect s1; settle; crash s2 s3; set sync 5; submit x=5; crash s1";
     let mut window = after(3, crashes).sized(120, 40);
     window.sees("s1 lost x=5").line("tick 100");
-    window.sees("s1 lost this").misses("s1 lost x=5").sees("There is no leader.");
+    window.sees_remark(1, "lost x=5").sees("There is no leader.");
+    assert!(!window.reading_column().contains("s1 lost x=5"), "{}", window.shown());
 }
 
 #[test]
@@ -104,17 +105,18 @@ fn an_old_deletion_shares_now_with_a_write_that_cannot_be_committed() {
 }
 
 #[test]
-fn an_election_takes_the_place_of_the_sentence_but_not_of_the_entries() {
+fn an_election_takes_the_place_of_the_sentence_but_not_of_the_remark() {
     let conflict = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; isolate s5";
     let mut window = after(5, conflict).sized(120, 40);
     window.line("heal s1; cut s5 s1; until event truncated s1; tick 500");
-    window.sees("s1 deleted this").misses("s1 deleted x=5");
+    window.sees_remark(1, "deleted x=5");
+    assert!(!window.reading_column().contains("s1 deleted x=5"), "{}", window.shown());
 }
 
 #[test]
 fn without_a_clock_a_deletion_goes_when_its_server_enters_a_new_term() {
     let mut window = after(3, &format!("{CONFLICT}; heal; settle")).sized(120, 40);
-    window.sees("s1 deleted these").line("elect s3; settle").misses("s1 deleted these");
+    assert_no_deletion(window.sees_remark(1, "deleted").line("elect s3; settle"), 1);
 }
 
 #[test]
@@ -138,12 +140,13 @@ fn now_has_room_for_the_reason_when_two_servers_delete_an_entry() {
 }
 
 #[test]
-fn a_slide_is_headed_by_the_reason_for_the_deletion_and_not_by_the_check_that_passed() {
+fn a_slide_gives_the_reason_for_the_deletion_and_not_the_check_that_passed() {
     // The write is not committed yet, so the cluster is not at rest.
     let line = format!("{CONFLICT}; crash s3; submit s2 z=7; {REPAIR}");
     let mut window = after(3, &line).sized(120, 40);
-    window.sees("prevLogIndex").keys("V z").misses("prevLogIndex");
-    window.sees("s1 deleted x=5 and y=6 (#2-3). The leader's #2 was different");
+    assert!(window.picture().comparison.is_some(), "{}", window.shown());
+    window.keys("V").sees("s1 deletes x=5 and y=6").sees("its #2 was from term 1, not 2");
+    assert!(!window.reading_column().contains("prevLogIndex"), "{}", window.shown());
 }
 
 #[test]
@@ -164,26 +167,22 @@ fn a_snapshot_deletes_only_the_entries_that_conflict_with_it() {
     // s1 does not know that a=1 is committed.
     let start = "elect s1; settle; submit a=1; deliver s1->* all; isolate s1";
     let mut window = after(3, &format!("{start}; submit s1 x=5; {repair}")).sized(120, 40);
-    assert!(line_below(&mut window, "s1").contains("✗1  x=5"), "{}", window.shown());
+    window.sees_remark(1, "deleted x=5 (#3)");
     window.sees("s1 deleted x=5 (#3).").sees("deletes x=5 (#3, term 1) and installs");
-    window.sees("The leader's snapshot replaced the log").misses("✗1  a=1");
+    window.sees("The leader's snapshot replaced the log");
     let mut window = after(3, &format!("{start}; {repair}")).sized(120, 40);
-    assert!(!line_below(window.sees("installs"), "s1").contains('✗'), "{}", window.shown());
+    assert_no_deletion(window.sees("installs"), 1);
 }
 
 #[test]
 fn a_crash_loses_what_is_not_synced_and_a_wipe_loses_everything() {
     let mut window = after(3, "elect s1; settle; set sync 5; submit x=5; crash s1").sized(120, 40);
-    assert!(
-        line_below(&mut window, "s1").contains("✗1  x=5  ← s1 lost this"),
-        "{}",
-        window.shown()
-    );
+    window.sees_remark(1, "lost x=5 (#2)");
     window.sees("s1 crashes and loses x=5 (#2, term 1)").sees("not on disk yet at the crash");
     let mut window = after(3, "elect s1; settle; submit x=5; settle; wipe s2");
-    assert!(window.row("s2").contains("lost"), "{}", window.shown());
-    window.line("restart s2; settle");
-    assert!(window.row("s2").contains("x=5") && !window.row("s2").contains("lost"));
+    window.sees_remark(2, "lost").sees_remark(2, "#1-2").line("restart s2; settle");
+    assert_shows_command(&mut window, 2, "x=5");
+    assert_no_deletion(&mut window, 2);
 }
 
 #[test]
@@ -195,8 +194,7 @@ fn a_long_range_is_summarised() {
     for part in line.lines() {
         window.line(part);
     }
-    assert!(window.row("s1").ends_with("and 296 more (#2-301) deleted"), "{}", window.shown());
-    assert!(line_below(&mut window, "s1").contains('…'), "{}", window.shown());
+    window.sees_remark(1, "deleted #2-301").sees("x=4 and 296 more (#2-301)");
 }
 
 /// The logs before and after each tick of random runs say which entries have gone, without the window's own records.
@@ -220,11 +218,10 @@ fn random_runs_show_every_entry_that_leaves_a_log() {
                 let last = old_log.last();
                 let is_compacted = last.index < node.log().base().index || last == old_log.base();
                 if !is_compacted && node.log().term_at(last.index) != Some(last.term) {
-                    let name = format!("{} ", node.id());
-                    let rows = window.row(&name) + &line_below(&mut window, &name);
-                    let is_labelled =
-                        ["deleted", "lost", "gone"].iter().any(|it| rows.contains(it));
-                    assert!(is_labelled, "seed {seed}, {name}:\n{}", window.shown());
+                    let server = node.id();
+                    let remarks = window.text_of(Part::Remark(server));
+                    let is_labelled = remarks.contains("deleted") || remarks.contains("lost");
+                    assert!(is_labelled, "seed {seed}, {server}:\n{}", window.shown());
                     losses += 1;
                 }
             }

@@ -60,7 +60,7 @@ fn the_last_edit_can_be_recalled_at_any_moment() {
         let draft = rows(&window.keys("2 I space 1:Pet=owl").shown());
         window.keys(keys).keys("I").misses("owl").sees("PgUp recalls your last edit");
         assert_eq!(rows(&window.keys("PgUp").shown()), draft);
-        assert!(logs(window.keys("Enter").sees("What if")).contains("1:Town=Ulm 1:Pet=owl"));
+        assert!(logs(window.keys("Enter").sees("what if")).contains("1:Town=Ulm 1:Pet=owl"));
     }
 }
 

@@ -1,32 +1,40 @@
-//! The fill of a command, a check mark and the title of Logs say what is committed.
+//! The fill of an entry, its marks and the legend say what is committed.
 
+use super::{assert_shows_command, bounds, commands_of, entry_at, marked, store_text};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use crate::tui::store::band::band;
-use granary::ids::Term;
+use granary::ids::{Index, Term};
 use granary::session::all_shipped;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::{Form, Highlight, Mark, Part};
 use granary::tui::toolkit::theme::{Palette, Theme};
+use ratatui::buffer::Cell;
 use ratatui::style::Modifier;
 
 const ONLY_THE_LEADER_KNOWS: &str = "elect s1; settle; submit set x 5; flush";
 
+/// The cells in which the term and the command of an entry begin. Its term must have one digit.
+fn term_and_command(window: &mut TestWindow, server: u64, index: u64) -> [Cell; 2] {
+    let entry = entry_at(window, server, index);
+    let (x, frame) = (entry.area.x + 1 + u16::from(entry.is_tall), window.frame());
+    [x, x + 2].map(|x| frame[(x, entry.area.y)].clone())
+}
+
 #[test]
-fn equal_logs_have_equal_terms_and_a_command_fills_once_its_server_knows_of_the_commit() {
+fn a_command_fills_once_its_server_knows_of_the_commit() {
     for (palette, name) in Palette::ALL {
         for (width, height) in [(80, 24), (120, 30)] {
             let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(width, height);
             let theme = Theme::new(palette, false);
             window.app.preferences.theme = theme;
-            let [leader, follower] = ["1✓ x=5", "1  x=5"].map(|cell| window.position_of(cell));
-            let is_filled = |window: &mut TestWindow, (column, row): (u16, u16)| {
-                let (cell, solid) = (&window.frame()[(column + 3, row)], theme.solid(Term(1)));
+            let is_filled = |window: &mut TestWindow, server| {
+                let ([_, cell], solid) =
+                    (term_and_command(window, server, 2), theme.solid(Term(1)));
                 solid.bg.map_or(cell.modifier.contains(Modifier::REVERSED), |fill| cell.bg == fill)
             };
-            let frame = window.frame();
-            assert_eq!(frame[leader].style(), frame[follower].style(), "{name}");
-            assert!(is_filled(&mut window, leader) && !is_filled(&mut window, follower), "{name}");
-            assert!(is_filled(window.line("settle"), follower), "{name}");
+            assert!(is_filled(&mut window, 1) && !is_filled(&mut window, 2), "{name}");
+            assert!(is_filled(window.line("settle"), 2), "{name}");
         }
     }
 }
@@ -36,11 +44,8 @@ fn the_log_of_a_crashed_server_does_not_look_uncommitted() {
     for (palette, name) in Palette::ALL {
         let mut window = after(3, &format!("{ONLY_THE_LEADER_KNOWS}; crash s3"));
         window.app.preferences.theme = Theme::new(palette, false);
-        let (column, row) = window.position_of("1  x=5");
-        let frame = window.frame();
-        for x in [column, column + 3] {
-            assert_ne!(frame[(x, row)].style(), frame[(x, row + 1)].style(), "{name}");
-        }
+        let [[_, up], [_, down]] = [2, 3].map(|server| term_and_command(&mut window, server, 2));
+        assert_ne!(up.style(), down.style(), "{name}");
     }
 }
 
@@ -62,22 +67,13 @@ fn a_crash_does_not_fill_an_uncommitted_command() {
 }
 
 #[test]
-fn the_room_for_a_command_is_not_filled_in_an_uncommitted_preset_entry() {
-    let mut window = TestWindow::playing("cluster 3\npreset s1 s2 log=[1]\npreset s3 log=[1 1]");
-    window.size = (120, 30);
-    let (column, row) =
-        window.line("elect s1; deliver s1->s2; deliver s2->s1").position_of("2  no-op");
-    let frame = window.frame();
-    assert_eq!(frame[(column + 5, row + 4)].bg, frame[(column + 5, row)].bg);
-}
-
-#[test]
-fn the_command_of_an_append_in_flight_is_not_filled() {
-    let mut window = after(3, "elect s1; settle; submit n=7").sized(120, 40);
-    let (column, row) = window.position_of("#2 n=7");
-    let frame = window.frame();
-    let is_filled = |x| Some(frame[(x, row)].bg) == Theme::default().solid(Term(1)).bg;
-    assert!(is_filled(column) && !is_filled(column + 3), "{}", window.shown());
+fn an_uncommitted_preset_entry_does_not_fill_the_room_of_another_servers_command() {
+    let mut window =
+        TestWindow::playing("cluster 3\npreset s1 s2 log=[1 2:pet=cat]\npreset s3 log=[1 1]");
+    window.keys("PgDn");
+    let [command, bare] = [1, 3].map(|server| entry_at(&mut window, server, 2));
+    assert_eq!((command.text.as_str(), bare.form), ("pet=cat", Form::Tile));
+    assert_eq!(bare.area.width, entry_at(&mut window, 3, 1).area.width, "{}", window.shown());
 }
 
 #[test]
@@ -88,22 +84,10 @@ fn the_commands_of_typed_logs_are_not_filled() {
 }
 
 #[test]
-fn the_title_shows_both_looks_of_a_command() {
-    let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(120, 30);
-    let [filled, faint] =
-        ["✓ committed", "not known to be committed"].map(|words| window.position_of(words));
-    let frame = window.frame();
-    assert_eq!(Some(frame[filled].bg), Theme::default().solid(Term::ZERO).bg);
-    let (column, row) = window.position_of("1  x=5");
-    assert_eq!(frame[faint].bg, frame[(column + 3, row)].bg);
-    window.line("settle").misses("not known to be committed");
-}
-
-#[test]
-fn commands_keep_their_spaces_and_the_oldest_goes_first() {
-    let writes = "elect s1; settle; repeat 4: submit x=$i";
-    after(3, writes).line("settle").sees("▏1✓ no-op ▏1✓ x=1 ▏1✓ x=2 ▏1✓ x=3 ▏1✓ x=4");
-    after(3, writes).sized(60, 24).line("settle").sees("│▏1✓▏1✓ x=1 ▏1✓ x=2 ▏1✓ x=3 ▏1✓ x=4");
+fn the_oldest_command_goes_first() {
+    let mut window = after(3, "elect s1; settle; repeat 4: submit x=$i");
+    assert_eq!(commands_of(window.line("settle"), 1), ["no-op", "x=1", "x=2", "x=3", "x=4"]);
+    assert_eq!(commands_of(&mut window.sized(60, 24), 1), ["x=2", "x=3", "x=4"]);
 }
 
 #[test]
@@ -117,47 +101,48 @@ fn the_first_eight_terms_have_different_colours() {
 }
 
 #[test]
-fn the_title_names_the_last_committed_entry_even_if_no_live_server_knows_it() {
+fn an_entry_stays_committed_when_the_only_server_that_knew_it_crashes() {
     let mut window = after(5, &format!("{ONLY_THE_LEADER_KNOWS}; submit set y 1; crash s1"));
-    assert!(!window.row("s1").contains('✓'), "{}", window.shown());
-    window.sees("✓ committed up to #2").misses("conflict");
+    assert_eq!(window.picture().committed, Index(2));
+    assert_eq!([1, 2].map(|it| marked(&mut window, it, Mark::Committed)), [vec![], vec![1]]);
+    window.misses("conflict");
+}
+
+#[test]
+fn the_legend_says_when_no_commit_is_known() {
     let mut window = after(3, "elect s1; deliver s1->s2; deliver s2->s1");
     window.sees("nothing is known to be committed");
-    window.sized(80, 19).sees("no commit is known");
+    window.sized(50, 19).sees("no commit is known");
 }
 
 #[test]
 fn a_conflict_is_explained_only_while_there_is_one() {
     let split = "elect s1; settle; isolate s1; submit s1 set a 1; elect s2; settle";
-    after(3, split).sees("!1  a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
+    let mut window = after(3, split);
+    assert_eq!(marked(&mut window, 1, Mark::Conflict), [2]);
+    window.sees("! conflict").line("heal; tick 9").misses("conflict");
 }
 
 #[test]
-fn a_long_tail_folds_and_a_long_conflict_loses_its_middle() {
+fn a_long_tail_folds_and_a_long_conflict_keeps_the_commands_at_both_ends() {
     let mut window = after(3, "elect s1; settle; isolate s1; repeat 30: submit s1 x=$i");
-    window.sees("│ #1 #2-27 #28").sees("▏1✓▏1  … ▏1  x=27").sees("▏1  x=30").misses("hidden");
-    window
-        .line("elect s2; settle")
-        .sees("▏1✓ !1  x=1   !1 !1")
-        .sees("… !1  x=30")
-        .sees("20 hidden");
+    let pieces: Vec<_> = window.entries_of(1).iter().map(bounds).collect();
+    assert_eq!(pieces[..2], [(1, 1), (2, 27)], "{}", window.shown());
+    assert_eq!(commands_of(&mut window, 1), ["x=27", "x=28", "x=29", "x=30"]);
+    window.line("elect s2; settle");
+    assert_eq!(marked(&mut window, 1, Mark::Conflict), (2..=31).collect::<Vec<_>>());
+    assert_shows_command(&mut window, 1, "x=1");
+    assert_shows_command(&mut window, 1, "x=30");
 }
 
 #[test]
-fn a_snapshot_is_a_box_that_drops_its_state_and_then_its_words() {
-    let writes = "elect s1; settle; submit x=3 y=1 y=9 x=0; settle; snapshot s1";
-    let mut window = after(3, writes);
-    assert!(
-        window.row("s1").contains("▏snapshot  x=0 y=9              #5 term 1"),
-        "{}",
-        window.shown()
-    );
-    let mut window = after(3, "elect s1; settle; submit x=1; settle; snapshot s1").sized(60, 20);
-    assert!(window.row("s1").contains("▏snapshot    #2 t1"), "{}", window.shown());
+fn a_snapshot_is_one_piece_that_shortens_its_name() {
+    let mut window = after(3, "elect s1; settle; submit x=3 y=1 y=9 x=0; settle; snapshot s1");
+    let snapshot = entry_at(&mut window, 1, 1);
+    assert_eq!((bounds(&snapshot), snapshot.term), ((1, 5), Some(Term(1))));
+    assert_eq!(snapshot.text, "snapshot");
     let mut window = after(3, "elect s1; settle; snapshot s1; repeat 9: submit x=1").sized(60, 20);
-    assert!(window.row("s1").contains("▏snapshot ▏"), "{}", window.shown());
-    window.line("submit token=abcdef1234567890");
-    assert!(window.row("s1").contains("▏~1"), "{}", window.shown());
+    assert_eq!(entry_at(&mut window, 1, 1).text, "snap", "{}", window.shown());
 }
 
 #[test]
@@ -166,54 +151,44 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let behind = "isolate s1; submit s1 set a 1; elect s2; settle; elect s3; settle; heal";
     let mut window =
         after(3, &format!("{writes}; {behind}; tick 5")).sized(120, 40).without_colors();
-    let row = window.sees("prevLogIndex 5").row("s1");
-    assert!(row.contains("x=0 y=9                »1✓     !1  a=1"), "{}", window.shown());
+    let snapshot = entry_at(window.sees("prevLogIndex 5"), 1, 5);
+    assert_eq!(snapshot.highlight, Some(Highlight::Subject), "{}", window.shown());
+    let shown = window.shown();
+    let line = shown.lines().nth(snapshot.area.y.into()).expect("it is on the screen");
+    assert!(line.contains(&snapshot.text) && snapshot.text.starts_with("snap"), "{shown}");
 }
 
 #[test]
-fn an_empty_store_without_room_for_its_name_is_a_dot() {
-    let writes = "elect s1; settle; isolate s1; repeat 11: submit s1 set x 1";
-    let mut window = after(3, writes).sized(50, 19);
-    assert!(window.row("s2").ends_with('·'), "{}", window.shown());
-}
-
-#[test]
-fn commands_stay_while_the_whole_log_fits() {
+fn figure_6_has_a_column_for_each_index_and_from_100_columns_all_its_commands() {
     let mut window = TestWindow::shipped("figure-6");
-    window.keys("PgDn");
-    let log = "▏1✓x=3▏1✓y=1▏1✓y=9▏2✓x=2▏3✓x=0▏3✓y=7▏3✓x=5▏3 x=4";
-    assert!(window.row("s1").contains(log), "{}", window.shown());
+    assert_eq!(window.keys("PgDn").entries_of(1).len(), 8, "\n{}", window.shown());
+    let commands = commands_of(&mut window.sized(100, 24), 1).join(" ");
+    assert_eq!(commands, "x=3 y=1 y=9 x=2 x=0 y=7 x=5 x=4");
 }
 
 #[test]
-fn the_keys_that_a_preset_makes_up_are_only_counted() {
-    let mut window =
-        TestWindow::playing("cluster 3\npreset s1 s2 s3 log=[1 1 1]\nelect s1; settle");
-    window.keys(". .");
-    assert_eq!(band(&mut window), ["3 keys, 3 hidden [K]", "all 3  3 keys"]);
-    window.line("submit set x 5; settle").misses("k1");
-    assert_eq!(band(&mut window), ["4 keys, 3 hidden [K]", "all 3  x=5"]);
-    window.sized(80, 19).misses("k1").sees("+3 keys");
+fn the_keys_that_a_preset_makes_up_do_not_displace_a_written_one() {
+    let mut window = TestWindow::playing("cluster 3\npreset all log=[1x30]\nelect s1; settle");
+    window.keys(". .").sees("30 keys").line("submit town=Ulm; settle").sees("31 keys");
+    let pane = store_text(&mut window);
+    assert!(pane.contains("town") && pane.contains("Ulm"), "{}", window.shown());
 }
 
 #[test]
 fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
     let has_all = |window: &mut TestWindow, name: &str| {
-        let shown = window.shown();
-        let mut lines = shown.lines().skip(1);
-        let (heading, labels) =
-            (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
-        // Figure 7 has no commands, and needs the room for its notes.
-        let store_count = usize::from(name != "figure-7");
-        assert!(
-            ["Servers", "Logs"].iter().all(|title| heading.contains(title))
-                && shown.replace('┬', "─").matches("─ Store").count() == store_count
-                && labels.contains("role")
-                && labels.contains("term"),
-            "{name}:\n{shown}"
-        );
+        let logs = window.view().nodes().map(|node| (node.id(), node.log().last_index()));
+        for (server, last) in logs.collect::<Vec<_>>() {
+            let has_term = !window.text_of(Part::Term(server)).is_empty();
+            let has_log = last == Index::ZERO || !window.entries_of(server.0).is_empty();
+            assert!(has_term && has_log, "{name}, {server}:\n{}", window.shown());
+        }
+        // A play without requests needs the room for its notes.
+        let needs_store = !name.starts_with("figure") || !window.picture().requests.is_empty();
+        let has_store = window.layout().place(Pane::Store).is_some();
+        assert!(has_store || !needs_store, "{name}:\n{}", window.shown());
     };
-    has_all(TestWindow::of(5).keys("t").sees("empty").sees("no entries"), "the first election");
+    has_all(TestWindow::of(5).keys("t"), "the first election");
     for play in all_shipped().filter(|play| play.name.starts_with("figure")) {
         let mut window = TestWindow::shipped(play.name);
         let mut guard = LoopGuard::new("the end of the play");
@@ -231,13 +206,12 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
 }
 
 #[test]
-fn an_expanded_entry_has_a_bold_term_then_its_mark_and_then_its_command() {
+fn an_entry_has_a_bold_term_below_its_index_and_then_its_command() {
     let mut window = after(3, "elect s1; settle; submit x=5; settle").sized(120, 40);
-    let (left, row) = window.position_of("▏1✓ no-op ▏1✓ x=5");
-    assert_eq!(window.position_of("#1").0, left + 1);
-    let frame = window.frame();
-    let is_bold = |x| frame[(x, row)].modifier.contains(Modifier::BOLD);
-    assert!(is_bold(left + 1) && !is_bold(left + 4));
+    let [term, command] = term_and_command(&mut window, 1, 2);
+    assert_eq!([term.symbol(), command.symbol()], ["1", "x"]);
+    assert!(term.modifier.contains(Modifier::BOLD) && !command.modifier.contains(Modifier::BOLD));
+    assert_eq!(window.position_of("#2").0, window.position_of("1 x=5").0);
 }
 
 #[test]
@@ -250,18 +224,17 @@ fn a_preset_entry_shows_only_its_term_and_the_details_have_its_command() {
 fn the_logo_does_not_cover_preset_logs() {
     let mut window = TestWindow::of(5).sized(120, 40).without_colors();
     window.sees("See Raft think.").line("new preset s1 log=[1 1 2 2 3 3 3]");
-    assert_eq!(window.misses("See Raft think.").row("s1").matches('▏').count(), 7);
+    assert_eq!(window.misses("See Raft think.").entries_of(1).len(), 7);
 }
 
 #[test]
 fn in_colour_the_compared_term_is_highlighted_and_keeps_its_conflict_mark() {
     let line = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; elect s3; settle; heal; tick 4";
     let mut window = after(3, line).sized(120, 40);
-    let (column, row) = window.sees("s1's #2 has term 1, not 2").position_of("!1  x=1");
-    let frame = window.frame();
-    let highlight = Theme::default().ask().bg;
-    assert_eq!(frame[(column + 1, row)].style().bg, highlight);
-    assert_ne!(frame[(column + 3, row)].style().bg, highlight);
+    let entry = entry_at(window.sees_remark(1, "has term 1 at #2, not 2"), 1, 2);
+    assert_eq!((entry.highlight, entry.mark), (Some(Highlight::Rejected), Some(Mark::Conflict)));
+    let [term, command] = term_and_command(&mut window, 1, 2);
+    assert_ne!(term.bg, command.bg);
 }
 
 #[test]
@@ -270,7 +243,8 @@ fn a_repair_marks_the_index_that_is_tried() {
         "cluster 7; set pipeline off; set backtrack one; preset s1 log=[1 1 1 4 4 5 5 6 6 6]";
     let mut window = TestWindow::playing(play).sized(120, 40);
     window.line("hold s1->* append; elect s1; flush").sees("prevLogIndex 10");
-    assert!(window.row("s7").contains("▸11"), "{}", window.shown());
+    window.sees_remark(1, "nextIndex for").sees_remark(1, "is 11");
+    assert_eq!(entry_at(&mut window, 1, 10).highlight, Some(Highlight::Subject));
     window.line("deliver s1->s7 append; deliver s7->s1 append-reply");
-    assert!(window.row("s7").contains("▸10"), "{}", window.shown());
+    window.sees_remark(1, "nextIndex for s7 is 10");
 }

@@ -4,12 +4,13 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{OWN_CONFLICT, after};
 use granary::cluster::Setup;
 use granary::session::Simulation;
+use granary::tui::toolkit::picture::placed::Mark;
 
 /// The keys and the label of each offer on the screen.
 fn offers(shown: &str) -> Vec<(String, &str)> {
     let items = shown.lines().flat_map(|line| line.split(" [").skip(1));
     let parts = items.filter_map(|item| item.split_once("] "));
-    // Without colours, the cards of the servers are in brackets too.
+    // Without colours, committed entries begin with a bracket too.
     let parts = parts.filter(|(_, label)| label.starts_with(char::is_lowercase));
     let parts = parts.filter(|(keys, _)| keys.split(" then ").all(|key| key.len() == 1));
     // The title of an RPC offers a way to interfere, and not a next step.
@@ -156,17 +157,26 @@ fn the_footer_of_a_wide_window_has_at_most_twelve_keys_and_the_help() {
 }
 
 #[test]
-fn the_caption_names_all_servers_that_deleted_the_same_indexes() {
-    TestWindow::of(5).keys(OWN_CONFLICT).keys("H ssssss").sees("✗ s1 s2 deleted old #3-5");
+fn all_servers_that_deleted_the_same_indexes_say_so() {
+    let mut window = TestWindow::of(5);
+    window
+        .keys(OWN_CONFLICT)
+        .keys("H ssssss")
+        .sees("s1 and s2 deleted city=paris and 2 more (#3-5)");
+    for server in [1, 2] {
+        window.sees_remark(server, "deleted #3-5: term 1, not 2");
+    }
 }
 
 #[test]
 fn the_lesson_keeps_its_conflict_marks_until_the_repair_and_shows_the_repairing_leaders_view() {
     let mut window = TestWindow::shipped("lessons/log-conflict-repair").sized(120, 30);
     window.press_until("PgDn", |window| window.shown().contains("s1 is connected again"));
-    window.sees("s2's view").press_until("PgDn", |window| {
+    window.sees("s2's next and match").press_until("PgDn", |window| {
         let is_repaired = window.shown().contains("s1 deleted");
-        assert_eq!(window.row("s1").matches('!').count(), if is_repaired { 0 } else { 3 });
+        let entries = window.entries_of(1);
+        let conflicts = entries.iter().filter(|entry| entry.mark == Some(Mark::Conflict));
+        assert_eq!(conflicts.count(), if is_repaired { 0 } else { 3 });
         is_repaired
     });
 }

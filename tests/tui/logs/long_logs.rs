@@ -1,7 +1,8 @@
 //! Long logs: hidden entries are marked, and a frame does not depend on how many there are.
 
 use crate::support::window::TestWindow;
-use granary::ids::Index;
+use granary::ids::{Index, NodeId};
+use granary::tui::toolkit::picture::placed::Part;
 
 /// Three servers with `entries` entries from term 1 and a no-op from term 2, scrolled to the start of the log.
 fn with_long_logs(entries: u64) -> TestWindow {
@@ -46,13 +47,9 @@ fn nothing_but_numbers_differs_between_a_short_and_a_long_log() {
 }
 
 #[test]
-fn a_scrolled_log_is_marked_in_every_row_that_has_hidden_entries() {
+fn a_long_log_has_a_gap_in_every_row_that_has_hidden_entries() {
     let mut window = TestWindow::of(3);
-    window.line("elect s1; settle; crash s3; repeat 30: submit x=$i");
-    assert!(
-        window.row("s1").contains('…') && !window.row("s3").contains('…'),
-        "{}",
-        window.shown()
-    );
-    assert!(window.line("settle").row("s2").contains('…'), "{}", window.shown());
+    window.line("crash s3; elect s1; settle; repeat 100: submit x=$i").line("settle");
+    let has_gap = [1, 2, 3].map(|server| !window.text_of(Part::Gap(NodeId(server))).is_empty());
+    assert_eq!(has_gap, [true, true, false], "{}", window.shown());
 }

@@ -7,6 +7,7 @@ use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
+use crate::tui::picture::reader::read_row;
 use granary::cluster::action::{Heal, NetworkAction};
 use granary::cluster::event::{Cause, Fact};
 use granary::cluster::{Action, ClusterView, EventBuffer, NodeView};
@@ -333,29 +334,35 @@ fn the_three_answers_for_five_servers_fit_into_80_by_24() {
     }
 }
 
+/// A painted row's role, and the index at which its bar of committed entries ends.
+fn role_and_commit(window: &mut TestWindow, name: &str) -> String {
+    let row = read_row(&window.frame(), name).expect("it has a row");
+    let end = row.entries.iter().find(|entry| entry.ends_bar).map_or(0, |it| *it.indexes.end());
+    format!("{} {end}", row.role)
+}
+
 #[test]
 fn the_answers_and_the_editor_mark_commits_the_leader_and_a_crash() {
     let mut running = after(3, "elect s1; settle; crash s3").sized(100, 30);
     let mut typed = with_logs("1 leader commit=1 / 1 commit=1 / 1 down").sized(100, 30);
     for (window, keys) in [(&mut running, "X"), (&mut typed, "Home")] {
         for keys in [keys, "I"] {
-            let shown = window.keys(keys).shown().to_lowercase();
-            let row = |name: &str| {
-                shown.lines().find(|line| line.contains(name) && line.contains('▏')).expect(&shown)
-            };
-            assert!(row("s1").contains("★ leader") && row("s1").contains("1✓"), "{shown}");
-            assert!(row("s2").contains("1✓") && row("s3").contains("✗ down"), "{shown}");
+            window.keys(keys);
+            let rows = ["s1", "s2", "s3"].map(|name| role_and_commit(window, name));
+            assert_eq!(rows, ["LEADER 1", "follower 1", "down 0"], "\n{}", window.shown());
         }
     }
 }
 
 #[test]
 fn the_table_shows_only_the_values_with_which_the_servers_start() {
-    with_logs("A: 1 1 commit=2 / B: 1 / C: 1")
-        .sees("was ignored")
-        .misses("1✓")
-        .keys("I")
-        .misses("1✓");
-    with_logs("A: 1 leader term=2 / B: 1 2 / C: 1 2").misses("★").sees("A starts as a follower");
-    with_logs("A: 1 2 leader term=2 / B: 1 term=3 / C: 1 term=3").sees("A ☆ stale");
+    let mut window = with_logs("A: 1 1 commit=2 / B: 1 / C: 1");
+    assert_eq!(role_and_commit(window.sees("was ignored"), "A"), "follower 0");
+    assert_eq!(role_and_commit(window.keys("I"), "A"), "follower 0");
+
+    let mut window = with_logs("A: 1 leader term=2 / B: 1 2 / C: 1 2");
+    assert_eq!(role_and_commit(window.sees("A starts as a follower"), "A"), "follower 0");
+
+    let mut window = with_logs("A: 1 2 leader term=2 / B: 1 term=3 / C: 1 term=3");
+    window.assert_status(1, "LEADER 2 stale").misses("does not know of term 2");
 }

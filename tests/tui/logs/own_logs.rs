@@ -2,14 +2,16 @@
 
 use crate::support::look::MARK;
 use crate::support::window::TestWindow;
+use crate::tui::picture::reader::read_row;
 use granary::exam::Logs;
-use granary::ids::NodeId;
+use granary::ids::{Index, NodeId};
 use granary::session::Simulation;
 use granary::session::journal::FileChange;
 use granary::session::saved::saving::whole_text;
 use granary::tui::screen::screen_reader::screen_reader_text;
 use granary::tui::state::LoopRequest;
 use granary::tui::toolkit::input::{Input, Key, KeyCode};
+use granary::tui::toolkit::picture::placed::Part;
 
 pub const SLIDE: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
 /// Logs with so many missing terms that the search uses up its budget.
@@ -35,6 +37,12 @@ fn editor_rows(window: &mut TestWindow) -> String {
     let shown = window.shown();
     let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', MARK]));
     rows.take_while(|row| !row.is_empty()).collect::<Vec<_>>().join(" / ")
+}
+
+/// The terms and commands in a row of typed logs, as they are painted.
+fn painted_log(window: &mut TestWindow, name: &str) -> Option<String> {
+    let entries = read_row(&window.frame(), name)?.entries.into_iter().map(|entry| entry.text);
+    Some(entries.collect::<Vec<_>>().join(" ").trim_end().to_owned())
 }
 
 pub fn read_to_end(window: &mut TestWindow) {
@@ -74,9 +82,11 @@ fn the_help_and_the_list_of_lessons_offer_the_key() {
 fn the_editor_begins_with_the_given_logs_and_previews_each_edit() {
     let mut window = with_logs("1 1 / 1 / 1");
     assert_eq!(editor_rows(window.keys("I")), "s1  1 1 / s2  1 / s3  1");
-    window.keys("Down Down 2").sees("s3  ▏1 ▏2").keys("Enter");
+    assert_eq!(painted_log(window.keys("Down Down 2"), "s3").as_deref(), Some("1 2"));
+    window.keys("Enter");
     assert_eq!(logs(&window), "1 1 / 1 / 1 2");
-    window.keys("I Ctrl-U 7").sees("s1  ▏7").misses("s2  ▏");
+    assert_eq!(painted_log(window.keys("I Ctrl-U 7"), "s1").as_deref(), Some("7"));
+    assert_eq!(painted_log(&mut window, "s2"), None);
     assert_eq!(editor_rows(&mut window), "s1  7");
 }
 
@@ -155,7 +165,8 @@ fn hidden_answers_are_revealed_one_question_at_a_time() {
 #[test]
 fn logs_that_servers_cannot_hold_get_their_answer_and_a_table() {
     let mut window = with_logs("1 3 2 / 1");
-    window.sees("s1  ▏1 ▏3 ▏2").sees("These logs cannot occur: ").misses("follower").keys("I");
+    assert_eq!(painted_log(&mut window, "s1").as_deref(), Some("1 3 2"));
+    window.sees("These logs cannot occur: ").keys("I");
     assert_eq!(editor_rows(&mut window), "s1  1 3 2 / s2  1");
 }
 
@@ -264,22 +275,22 @@ fn a_reading_that_may_surprise_gets_a_note() {
 fn every_refusal_is_noted_beside_long_logs() {
     let mut window = with_logs(SLIDE).sized(80, 24);
     window.keys("Esc 4 t 2 t s s s");
-    for server in ["s1 ", "s3 ", "s5 "] {
-        assert!(window.row(server).contains("refused s2 and s4"), "{}", window.shown());
+    for server in [1, 3, 5] {
+        window.sees_remark(server, "refused s2 and s4");
     }
 }
 
 #[test]
-fn a_log_that_ends_before_the_visible_entries_does_not_look_empty() {
+fn a_short_log_beside_a_long_one_does_not_look_empty() {
     let mut window = with_logs(&format!("{} / 10 10", "10 ".repeat(20))).sized(60, 20);
-    assert!(window.row("s2 ").contains('…'), "{}", window.shown());
+    let has_gap = !window.text_of(Part::Gap(NodeId(2))).is_empty();
+    assert!(has_gap || !window.entries_of(2).is_empty(), "{}", window.shown());
 }
 
 #[test]
 fn a_click_selects_a_server_while_the_cursor_is_on_another_answer() {
     let mut window = with_logs(SLIDE);
-    window.keys("Down").click_on("s3  ▏1").keys("x");
-    assert!(window.row("s3 ").contains("DOWN"), "{}", window.shown());
+    window.keys("Down").click_on("s3 follower").keys("x").assert_status(3, "down 3");
 }
 
 #[test]
@@ -301,7 +312,9 @@ fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
 #[test]
 fn long_logs_show_where_they_diverge() {
     let log = |term: &str| format!("{}{}", "1 ".repeat(20), format!("{term} ").repeat(40));
-    with_logs(&format!("{} / {} / {}", log("2"), log("3"), log("3"))).sees("20 21");
+    let rows = with_logs(&format!("{} / {} / {}", log("2"), log("3"), log("3"))).rows();
+    let [agreed, differing] = [20, 21].map(|it| rows.column_of(Index(it)).expect("it is shown"));
+    assert_ne!(agreed, differing);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The repair of the user's own logs, presenting their answers, and keeping them in a session.
 
 use super::own_logs::{SLIDE, logs, paste, read_to_end, with_logs};
-use crate::support::look::{ClockState, FOCUS_RULE, MARK, ShownClock, shows_clock};
+use crate::support::look::{FOCUS_RULE, MARK};
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::exam::Logs;
@@ -86,7 +86,7 @@ fn space_starts_the_clock_if_nothing_is_being_presented() {
 #[test]
 fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
     let mut window = quiz("1/1/2/2/3/3/4/4/5").sized(60, 20);
-    assert_eq!(ShownClock::read(&window.keys("V").shown()), None);
+    window.keys("V");
     let seen: String = (0..20).map(|_| window.keys("PgDn").misses("help").shown()).collect();
     for server in 1..=9 {
         let verdict = if server < 5 { "no" } else { "yes" };
@@ -97,12 +97,14 @@ fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
             && seen.contains("s9  rejects")
             && seen.contains("cannot commit")
     );
-    assert!(shows_clock(&window.keys("V").shown(), ClockState::Paused));
+    window.keys("V").sees("help");
 }
 
 #[test]
 fn impossible_logs_differ_from_possible_ones_only_in_their_digits() {
-    let look = |text| quiz(text).sees("3 of 3").shown().replace(|c: char| c.is_ascii_digit(), "0");
+    let look = |text| {
+        quiz(text).sees("Can these logs occur?").shown().replace(|c: char| c.is_ascii_digit(), "0")
+    };
     for impossible in ["2 1 / 1 1 / 1 1", "1 3 / 2 3 / 1 1", "1 1 / 2 2 / 3 3"] {
         assert_eq!(look(impossible), look("1 2 / 1 2 / 1 1"));
         quiz(impossible).keys("n").sees("cannot occur").misses("Who can win");

@@ -4,13 +4,17 @@ use super::own_logs::with_logs;
 use crate::support::effort::short_or_long;
 use crate::support::look::without_margin;
 use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
+use crate::tui::picture::reader::read_row;
 use granary::cluster::NodeView;
 use granary::exam::{Analysis, Logs, Row, Verdict};
 use granary::explain::facts::{Committed, Facts};
-use granary::ids::{Index, NodeId, Term};
+use granary::ids::{NodeId, Term};
 use granary::rng::{Purpose, SeededRng};
+use granary::tui::toolkit::picture::placed::Mark;
+use ratatui::buffer::Buffer;
 
 /// Actions within the model of the answers. `A` and `B` stand for random servers, and `N` for a new one.
 const ORDINARY: [&str; 24] = [
@@ -116,58 +120,51 @@ fn random_moment(seed: u64) -> (TestWindow, &'static Fault) {
     (window, fault)
 }
 
-/// The lines of a frame that begin with a server's name, without that name.
-fn rows_of(shown: &str, server: NodeId) -> Vec<&str> {
+/// A server's line in the editor's text, without its name.
+fn typed_row(editor: &str, server: NodeId) -> &str {
     let name = server.to_string();
-    let rows = shown.lines().filter_map(|it| without_margin(it).strip_prefix(&name));
-    rows.collect()
+    editor.lines().find_map(|it| without_margin(it).strip_prefix(&name)).expect(editor)
 }
 
-/// The role in a row of a table, such as `☆ stale leader`. The editor leaves out `follower`.
-fn role_in(row: &str) -> String {
-    let row = row.split(['▏', '!']).next().unwrap_or_default().trim_start();
-    let role = row.split("  ").next().unwrap_or_default().to_lowercase();
-    let words: Vec<_> = role.split(' ').collect();
-    let length = match words[..] {
-        [_, "follower", ..] => 0,
-        [_, "hears" | "2-way", ..] => 5,
-        [_, "leader", "to", ..] => 4,
-        [_, "stale" | "disk", ..] => 3,
-        _ => 2,
-    };
-    words[..length.min(words.len())].join(" ").replace("pre-vote", "precandidate")
+/// A server's role in the table of a frame, and any word in its timer's place: `LEADER stale`.
+fn status_in(shown: &str, server: NodeId) -> Option<String> {
+    let words = ["stale", "cut off", "paused", "damaged", "wiped", "new", "out", "learner"];
+    ["follower", "CANDIDATE", "LEADER", "down"].into_iter().find_map(|role| {
+        let (_, table) = shown.split_once(" role ")?;
+        let (_, rest) = table.split_once(&format!("{server} {role}"))?;
+        let rest = rest.trim_start_matches(|it: char| it != '\n' && !it.is_alphabetic());
+        let word = words.into_iter().find(|word| rest.starts_with(word));
+        Some(word.map_or(role.to_owned(), |word| format!("{role} {word}")))
+    })
 }
 
-/// An entry's term and marks, as in `1✓` or `!2`, in the table below the first line that begins with `heading`. Returns
-/// `None` if its index has no label.
-fn cell_at(shown: &str, heading: &str, server: NodeId, index: Index) -> Option<String> {
-    let mut lines = shown.lines().skip_while(|line| !line.trim_start().starts_with(heading));
-    let labels = format!("{} ", lines.next()?);
-    let column = labels[..labels.find(&format!("#{index} "))?].chars().count();
-    let name = server.to_string();
-    let row = lines.find(|line| without_margin(line).starts_with(&name))?;
-    let cell: String = row.chars().skip(column - 1).take(4).collect();
-    let is_kept = |it: &char| it.is_ascii_digit() || "!✓".contains(*it);
-    Some(cell.chars().filter(is_kept).collect())
-}
-
-/// Compares the table in a frame of the editor with the panes that the window shows now. Returns its roles and cells.
-fn compare_tables(editor: &str, window: &mut TestWindow) -> Vec<String> {
-    let panes = window.shown();
-    let context = format!("seed {}:\n{editor}\n{panes}", window.view().setup().seed);
+/// Compares the table in a frame of the editor with the rows that the window shows now. Returns its roles and marks.
+fn compare_tables(editor: &Buffer, window: &mut TestWindow) -> Vec<String> {
+    let (editor_text, panes) = (text(editor), window.shown());
+    let context = format!("seed {}:\n{editor_text}\n{panes}", window.view().setup().seed);
+    let entries = window.rows().entries;
     let mut seen = Vec::new();
     for node in window.view().nodes() {
-        let (edited, shown) = (rows_of(editor, node.id())[1], rows_of(&panes, node.id())[0]);
-        assert_eq!(role_in(edited), role_in(shown), "{context}");
-        for entry in node.log().iter() {
-            let cells = [(editor, "#"), (&panes, "role")]
-                .map(|(frame, heading)| cell_at(frame, heading, node.id(), entry.index));
-            if let [Some(edited), Some(shown)] = cells {
-                assert_eq!(edited, shown, "{}'s #{}, {context}", node.id(), entry.index);
-                seen.push(shown);
-            }
+        let status = status_in(&panes, node.id()).expect(&context);
+        assert_eq!(status_in(&editor_text, node.id()).as_ref(), Some(&status), "{context}");
+        seen.push(status);
+        let row = read_row(editor, &node.id().to_string()).expect(&context);
+        for index in node.log().iter().map(|entry| entry.index) {
+            let edited = row.entries.iter().find(|it| it.indexes.contains(&index.0));
+            let shown =
+                entries.iter().find(|it| it.server == node.id() && it.indexes.contains(&index));
+            let Some((edited, shown)) = edited.zip(shown) else { continue };
+            let term = edited.text.split(|it: char| !it.is_ascii_digit()).next();
+            let term = term.and_then(|it| it.parse().ok()).map(Term);
+            let ends_bar = shown.mark == Some(Mark::Committed) && *shown.indexes.end() == index;
+            assert_eq!(
+                (term, edited.is_conflict, edited.ends_bar && *edited.indexes.end() == index.0),
+                (shown.term, shown.mark == Some(Mark::Conflict), ends_bar),
+                "{}'s #{index}, {context}",
+                node.id()
+            );
+            seen.extend(shown.mark.map(|mark| format!("{mark:?}")));
         }
-        seen.push(role_in(shown));
     }
     seen
 }
@@ -192,7 +189,7 @@ fn an_unedited_editor_shows_what_the_other_panes_show() {
         let Some(editor) = open_editor(&mut window) else { continue };
         let has_terms = window.view().nodes().any(|node| node.hard_state().term > Term::ZERO);
         for node in window.view().nodes() {
-            let row = rows_of(&editor, node.id())[0];
+            let row = typed_row(&editor, node.id());
             let state = node.hard_state();
             let vote = state.vote.map_or("none".to_owned(), |vote| vote.to_string());
             let commit = node.is_up().then(|| format!(" commit={}", node.commit_index()));
@@ -200,12 +197,13 @@ fn an_unedited_editor_shows_what_the_other_panes_show() {
             assert!(row.trim_end().ends_with(&values) || !has_terms, "seed {seed}:\n{editor}");
             assert!(!row.contains(['→', '+']), "seed {seed}:\n{editor}");
         }
+        let frame = window.frame();
         window.keys("Enter").sees("nothing was changed");
-        seen.extend(compare_tables(&editor, &mut window));
+        seen.extend(compare_tables(&frame, &mut window));
     }
     assert_all_occur(
         &seen,
-        &["stale", "minority", "learner", "removed", "candidate", "down", "✓", "!"],
+        &["stale", "cut off", "learner", "out", "CANDIDATE", "down", "Committed", "Conflict"],
     );
 }
 
@@ -221,12 +219,12 @@ fn an_edited_table_shows_what_the_panes_show_after_enter() {
         }
         let edits = ["space down", "space up", "space term=30", "space leader", "Ctrl-O"];
         let edit = edits[usize::try_from(rng.range(0..=4)).expect("it is small")];
-        let editor = window.keys(edit).shown();
+        let editor = window.keys(edit).frame();
         if !window.keys("Enter").app.view().is_typing() && !window.app.ui.alarm.is_open() {
             seen.extend(compare_tables(&editor, &mut window));
         }
     }
-    assert_all_occur(&seen, &["stale", "minority", "★ leader"]);
+    assert_all_occur(&seen, &["stale", "cut off", "LEADER"]);
 }
 
 /// The rows of an unedited editor, as a user would type them into `explain`.
@@ -245,10 +243,12 @@ fn the_editor_shows_typed_logs_as_the_servers_hold_them() {
         let text = typed_state(&editor);
         let words = text.split(' ').filter(|word| !word.contains('=') || rng.range(0..=2) > 0);
         let mut window = with_logs(&words.collect::<Vec<_>>().join(" ")).sized(200, 42);
-        let Some(editor) = open_editor(&mut window) else { continue };
-        seen.extend(compare_tables(&editor, window.keys("Esc Esc")));
+        if open_editor(&mut window).is_some() {
+            let editor = window.frame();
+            seen.extend(compare_tables(&editor, window.keys("Esc Esc")));
+        }
     }
-    assert_all_occur(&seen, &["★ leader", "✓"]);
+    assert_all_occur(&seen, &["LEADER", "Committed"]);
 }
 
 /// The answers of `explain` about the whole state, and its verdict on the logs alone.
@@ -285,19 +285,14 @@ fn no_reached_state_is_called_impossible_without_its_cause() {
     assert!(counts.iter().all(|count| *count > 10), "{counts:?}");
 }
 
-/// The servers that a text calls stale.
-fn called_stale(text: &str) -> Vec<NodeId> {
-    let text = text.lines().map(in_one_line).collect::<Vec<_>>().join("\n");
-    let forms = [
-        " stale",
-        " ☆ stale",
-        ": stale",
-        " is stale",
-        " is a stale",
-        " as a stale",
-        ", as a stale",
-    ];
-    let is_named = |id: &NodeId| forms.iter().any(|form| text.contains(&format!("{id}{form}")));
+/// The servers that a text or its table calls stale.
+fn called_stale(shown: &str) -> Vec<NodeId> {
+    let text = shown.lines().map(in_one_line).collect::<Vec<_>>().join("\n");
+    let forms = [" stale", ": stale", " is stale", " is a stale", " as a stale", ", as a stale"];
+    let is_named = |id: &NodeId| {
+        forms.iter().any(|form| text.contains(&format!("{id}{form}")))
+            || status_in(shown, *id).is_some_and(|status| status.ends_with("stale"))
+    };
     (1..=9).map(NodeId).filter(is_named).collect()
 }
 
@@ -316,7 +311,7 @@ fn every_text_about_a_run_calls_the_same_leaders_stale() {
         for shown in [&panes, &editor, &window.keys("Esc X").shown()] {
             assert!(called_stale(shown).iter().all(|it| stale.contains(it)), "{seed}:\n{shown}");
         }
-        // The role of a paused server says only that it is paused.
+        // The row of a paused server says only that it is paused.
         let running = window.view().nodes().filter(|node| !node.is_paused()).map(NodeView::id);
         for id in running.filter(|id| stale.contains(id)) {
             for shown in [&panes, &editor] {
@@ -359,8 +354,8 @@ fn a_typed_state_has_the_stale_leaders_of_its_run_unless_their_successor_is_gone
 #[test]
 fn a_higher_term_in_a_minority_makes_no_leader_stale() {
     let mut window = after(5, "elect s1; settle; isolate s3; elect s3");
-    window.keys("I").sees("s1 ★ leader").misses("stale");
-    window.keys("Ctrl-O").sees("s1 ★ leader").misses("stale");
+    window.keys("I").sees("s1 LEADER").misses("stale");
+    window.keys("Ctrl-O").sees("s1 LEADER").misses("stale");
     let rows = explain("1 leader term=1 / 1 term=1 / 1 candidate term=2");
     assert!(rows[0].verdict == Verdict::Yes && !rows[0].text.contains("stale"), "{rows:#?}");
 }

@@ -2,10 +2,10 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::state::Pane;
+use granary::ids::Index;
 
 const OFFER: &str = "z] full logs";
-const WORDS: [&str; 5] = ["cake=lemon", "pie=apple", "jam=plum", "soup=leek", "fish=cod"];
+const WORDS: [&str; 5] = ["cake=lime", "pie=apple", "jam=plum", "soup=leek", "fish=cod"];
 /// These are just too long for 80 columns.
 const LONGER_WORDS: [&str; 5] =
     ["cake=lemon", "pie=cherry", "jam=quince", "soup=lentil", "fish=herring"];
@@ -50,7 +50,12 @@ fn the_offered_key_shows_every_command_at_every_step_of_the_repair() {
                 let table =
                     |window: &mut TestWindow| window.shown().lines().take(8).collect::<String>();
                 let before = table(window.keys(keys));
-                press_offer(&mut window);
+                if window.picture().rows.iter().any(|row| row.log.first_conflict.is_some()) {
+                    press_offer(&mut window);
+                } else {
+                    // The commands that remain may fit, but the zoom still has the deleted ones.
+                    window.keys("z");
+                }
                 for command in commands {
                     window.sees(command);
                 }
@@ -90,7 +95,7 @@ fn the_offer_works_whichever_pane_has_the_focus() {
             window.sees(command);
         }
     }
-    conflict(5, 1, WORDS).keys("Tab Tab z").sees(" Why ").misses(" Logs ");
+    conflict(5, 1, WORDS).keys("Tab Tab z").sees(" Why ").misses(" role ").misses(" Logs ");
 }
 
 #[test]
@@ -127,56 +132,38 @@ fn a_conflict_stays_whole_and_still_at_80x24_and_on_the_projector() {
     for keys in ["", "V"] {
         let mut window = conflict(5, 1, WORDS);
         let places = |window: &mut TestWindow| {
-            let row = window.misses(OFFER).row("s5");
-            ["soup=leek", "fish=cod"].map(|it| row.split_once(it).map(|it| it.0.chars().count()))
+            let entries = window.misses(OFFER).entries_of(5);
+            let place = |command| entries.iter().find(|it| it.text == command).map(|it| it.area.x);
+            ["soup=leek", "fish=cod"].map(place)
         };
-        window.keys(keys).keep_overview().sees("cake=lemon").sees("pie=apple").sees("jam=plum");
+        let entries = window.keys(keys).entries_of(1);
+        let commands: Vec<_> = entries.iter().map(|entry| entry.text.as_str()).collect();
+        assert!(commands.ends_with(&WORDS[..3]), "{}", window.shown());
         let before = places(window.sees("─ Store ─"));
         assert!(!before.contains(&None), "{}", window.shown());
         window.keys("H 1").press_until("e", |window| {
-            assert_eq!(places(window), before, "{}", window.shown());
-            window.view().nodes().all(|node| node.commit_index().0 == 6)
+            let is_repaired = window.view().nodes().all(|node| node.commit_index().0 == 6);
+            assert!(is_repaired || places(window) == before, "{before:?}\n{}", window.shown());
+            is_repaired
         });
     }
 }
 
 #[test]
-fn a_command_is_followed_by_a_gap() {
-    for (width, height) in [(80, 24), (120, 30)] {
-        let mut window = conflict(5, 1, WORDS).sized(width, height);
-        window.sees(" !1  cake=lemon !1  pie=apple !1  jam=plum");
-    }
-    let mut words = WORDS;
-    words[0] = "cake=lemoncurd";
-    conflict(5, 1, words).sized(120, 30).sees("!1  cake=lemoncurd !1  pie=apple !1  jam=plum");
-    after(3, "elect s1; settle; submit city=Amsterdam pet=cat; settle").sees("m ▏1✓");
+fn a_command_does_not_touch_its_mark_where_there_is_room() {
+    let mut window = conflict(5, 1, WORDS).sized(120, 30);
+    window.sees("cake=lime !").sees("pie=apple !").sees("jam=plum !");
 }
 
 #[test]
-fn the_logs_reach_the_right_edge_unless_the_store_is_a_strip() {
+fn long_logs_reach_the_right_edge() {
     let mut window = after(5, "elect s1; settle; repeat 30: submit x=1");
     window.line("settle");
     for width in 60..=200 {
         window.size = (width, 24);
-        // One more entry, `▏1✓ x=1 `, would not fit. Beside the `match` column, room is kept for ` ok`.
-        let reserved_width = if width >= 120 { 4 } else { 0 };
-        let used_width = reserved_width + window.row("s1").chars().count();
-        assert!(used_width + 8 > width.into(), "{width} columns:\n{}", window.shown());
-    }
-}
-
-#[test]
-fn beside_the_strip_a_wider_window_never_has_narrower_logs() {
-    let mut window = after(9, "elect s1; settle");
-    let mut narrower = 0;
-    for width in 60..=200 {
-        window.size = (width, 24);
-        let end = usize::from(window.layout().inner(Pane::Logs).width);
-        let row = window.row("s1");
-        let logs = row.chars().skip_while(|it| *it != '▏');
-        let start = row.chars().count() - logs.clone().count();
-        let logs_width = logs.take(end).position(|it| it == '│').unwrap_or(end - start);
-        assert!(logs_width >= narrower, "{width} columns:\n{}", window.shown());
-        narrower = logs_width;
+        let rows = window.rows();
+        let last = rows.column_of(Index(31)).expect("the newest entry is shown");
+        // One more entry would not fit.
+        assert!(last.x + 2 * last.width > width, "{width} columns:\n{}", window.shown());
     }
 }

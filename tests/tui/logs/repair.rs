@@ -2,7 +2,8 @@
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
-use crate::tui::store::band::band;
+use granary::ids::NodeId;
+use granary::tui::toolkit::picture::placed::{Highlight, Mark, Part};
 use granary::tui::toolkit::theme::{Palette, Theme};
 
 const FIGURE_7: &str = "cluster 7
@@ -40,11 +41,18 @@ fn with_committed_write() -> TestWindow {
     window
 }
 
-/// The column of the mark in a server's row.
-fn mark(window: &mut TestWindow, server: &str) -> Option<usize> {
-    let row: Vec<_> = window.row(server).chars().collect();
-    let start = row.iter().position(|sign| *sign == '»');
-    (0..row.len()).find(|x| row[*x] == '«' || (row[*x] == '✓' && start.is_some_and(|it| it < *x)))
+/// The index that is highlighted in a server's log, and how.
+fn highlight(window: &mut TestWindow, server: u64) -> Option<(u64, Highlight)> {
+    let entries = window.entries_of(server);
+    let mut marked = entries.iter().filter_map(|it| Some((it.indexes.clone(), it.highlight?)));
+    let (indexes, highlight) = marked.next()?;
+    assert!(indexes.start() == indexes.end() && marked.next().is_none(), "{}", window.shown());
+    Some((indexes.start().0, highlight))
+}
+
+/// Whether any entry is highlighted.
+fn shows_check(window: &mut TestWindow) -> bool {
+    window.rows().entries.iter().any(|entry| entry.highlight.is_some())
 }
 
 #[test]
@@ -52,15 +60,23 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
     let mut window = figure_7();
     for index in (3..=10).rev() {
         window.keys("7").sees(&format!("s1▸s7: prevLogIndex {index}, prevLogTerm"));
-        let row = window.row("s7");
-        assert!(row.contains("matchIndex 0") || row.contains(" ? "), "{}", window.shown());
+        // Nothing tells the outcome before s7 has made the check.
+        assert_eq!(highlight(&mut window, 7), Some((index, Highlight::Subject)));
+        assert_eq!(window.sees("s7 must check").text_of(Part::Remark(NodeId(7))), "");
         window.line("deliver s1->s7 append").keys("7");
-        let column = Some(32 + 3 * (index - 1));
-        assert_eq!([mark(&mut window, "s1"), mark(&mut window, "s7")], [column; 2]);
-        assert_eq!(window.row("s7").contains(" no"), index > 3, "{}", window.shown());
+        let outcome = if index > 3 { Highlight::Rejected } else { Highlight::Subject };
+        assert_eq!(highlight(&mut window, 1), Some((index, Highlight::Subject)));
+        assert_eq!(highlight(&mut window, 7), Some((index, outcome)));
+        if index > 3 {
+            window.sees_remark(7, ", not ");
+        }
+        // The first append was pipelined, so nextIndex has run ahead of it.
+        if index < 10 {
+            window.sees_remark(1, &format!("nextIndex for s7 is {}", index + 1));
+        }
         window.line("deliver s7->s1 append-reply").keys("Esc");
     }
-    window.line("settle").misses("»").misses("prevLogIndex");
+    assert!(!shows_check(window.line("settle").misses("prevLogIndex")));
     window.keys("K").sees("10 keys");
     let counts: Vec<_> = window.view().nodes().map(|node| node.store().iter().len()).collect();
     assert_eq!(counts, [10; 7]);
@@ -70,13 +86,11 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
 fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
     let mut window = after_rounds(6).sized(80, 27);
     window.keys("7").sees("s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
-    for (server, cell, verdict) in
-        [("s3", "»·«", "has no #5"), ("s6", "»4✓", "✗ old #6-7"), ("s7", "!2«", "no: 2, not 4")]
-    {
-        let row = window.row(server);
-        assert!(row.contains(cell) && row.contains(verdict), "{}", window.shown());
-    }
-    assert_eq!(mark(&mut window, "s2"), None);
+    window.sees_remark(3, "has no #5").sees_remark(7, "2, not 4");
+    window.sees_remark(4, "#11").sees_remark(5, "#11-12").sees_remark(6, "#6-7");
+    let [compared, rejected] = [Highlight::Subject, Highlight::Rejected].map(|it| Some((5, it)));
+    let highlights = [1, 2, 6, 7].map(|server| highlight(&mut window, server));
+    assert_eq!(highlights, [compared, None, compared, rejected]);
     for line in [
         "s6 deleted #6-7. The leader's #6 was different",
         "s6 deletes #6-7, appends s1's #6-11",
@@ -101,30 +115,26 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
 #[test]
 fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
     let mut window = after_rounds(6).sized(60, 20);
-    window.keys("7").sees("✗ s4 deleted old #11, s5 #11-12, s6 #6-7");
-    assert!(window.row("s7").contains("!2«") && window.row("s7").contains(" no"));
-    assert!(window.row("s3").contains("has no #5"));
-    window
-        .line("deliver s6->s1 append-reply")
-        .keys("Esc")
-        .sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
+    window.keys("7").sees_remark(3, "has no #5").sees("s6 deletes #6-7");
+    assert_eq!(highlight(&mut window, 7), Some((5, Highlight::Rejected)));
+    let caption = "prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2";
+    window.line("deliver s6->s1 append-reply").keys("Esc").sees(caption);
     let mut window = window.sized(80, 24);
-    window
-        .keys("V")
-        .sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2")
-        .sees("no: 2, not 4");
+    window.keys("V").sees(caption).sees_remark(7, "2, not 4");
     window.keys("V").app.preferences.theme = Theme::new(Palette::Never, true);
-    window.sees("!2<").sees("no: 2, not 4").sees("s1>s7: prevLogIndex 5").misses("»");
+    window.sees(">4<").sees_remark(7, "2, not 4").sees("s1>s7: prevLogIndex 5");
 }
 
 #[test]
 fn appends_that_follow_each_other_are_not_a_repair() {
     let mut window = with_committed_write();
-    window.line("submit x=2; submit x=3; submit x=4").misses("»");
-    assert_eq!(band(&mut window)[1..], ["all 5  x=1"]);
+    assert_eq!(window.line("submit x=2; submit x=3; submit x=4").picture().comparison, None);
     // Until the first of them is lost.
-    window.line("drop s1->s3 append").keys("Esc").sees("#3, term 1; s3 must check");
-    assert!(window.row("s3").contains("»·«"), "{}", window.shown());
+    window.line("drop s1->s3 append").keys("Esc");
+    assert_eq!(highlight(&mut window, 1), Some((3, Highlight::Subject)));
+    window.sees_remark(1, "nextIndex for s3 is 6");
+    let checked = window.picture().comparison.map(|it| (it.receiver.0, it.index.0));
+    assert_eq!(checked, Some((3, 3)));
 }
 
 #[test]
@@ -135,23 +145,20 @@ fn a_rejection_that_the_log_has_overtaken_is_not_marked() {
     let [first, second] = appends.map(|flight| flight.number).collect::<Vec<_>>()[..] else {
         panic!("two appends are in flight")
     };
-    window.line(&format!("deliver {second}")).sees("  s3 has no #3");
-    window.line(&format!("deliver {first}")).misses("  s3 has no #3");
+    window.line(&format!("deliver {second}")).sees_remark(3, "has no #3");
+    window.line(&format!("deliver {first}"));
+    assert_eq!(window.text_of(Part::Remark(NodeId(3))), "", "\n{}", window.shown());
 }
 
 #[test]
 fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
     let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; elect s2; settle; heal; heartbeat s2").keys("1");
-    window.sees("s1  ☆ stale").sees("#3, term 2; s1 must check");
-    assert!(window.row("s1").contains("▸#") && !window.row("s2").contains("▸#"));
-}
-
-#[test]
-fn a_next_index_is_never_shown_as_a_timer() {
-    let line = "elect s1; settle; crash s3; submit set x 1; settle; restart s3; heartbeat s1; \
-                deliver s1->s3; deliver s3->s1; crash s3; tick 2";
-    after(3, line).sees("term timer").misses("▸#");
+    window.assert_status(1, "LEADER 1 stale").sees_remark(2, "nextIndex for s1 is 4");
+    for server in [1, 2] {
+        assert_eq!(highlight(&mut window, server), Some((3, Highlight::Subject)));
+    }
+    window.sees("prevLogIndex 3, prevLogTerm 2; s1 must check");
 }
 
 #[test]
@@ -159,18 +166,21 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
     let keys = "1 t sssss i c Enter c Enter 2 t sssss c Enter ssss 3 t sssss H sss";
     TestWindow::of(5)
         .keys(keys)
-        .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
+        .sees("s1 rejects s3's append: #3 has term 1, not 2")
         .sees("steps down as leader because s2 sent a higher term")
         .keys("/ rejects Enter n")
         .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
-    // At 80x24, the row before the first rejection has scrolled out.
-    for (height, row_before) in [(24, ""), (27, "without an answer ")] {
+    // At 80x24, Why has four lines: a change of role fills them, and a long reason loses its end.
+    for (height, rejection, jump) in [
+        (24, "but s1 has no #4", "jump back"),
+        (30, "s1 rejects s3's append: it has no #4", "jump back past #2"),
+    ] {
         let mut window = pipelined_after(5, "").sized(80, height);
-        window.keys(keys).sees(&format!("{row_before}s1 rejects s3's append: it has no #4"));
+        window.keys(keys).sees_remark(1, "has no #4").sees(rejection);
         window.keys("ss").sees("s1 rejects 2 appends from s3; the last: #3 has term 1, not 2");
-        window.sees(
-            "s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2",
-        );
+        window.sees(&format!(
+            "s3 will check #1 if it hears this; a hint in the reply lets it {jump}"
+        ));
         window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
     }
 }
@@ -184,24 +194,25 @@ fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
 }
 
 #[test]
-fn an_append_that_waits_at_a_paused_server_does_not_hide_the_stores() {
+fn an_append_that_waits_at_a_paused_server_shows_no_check() {
     let mut window = with_committed_write();
     window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 must check");
     window.line("pause s3; tick 20").misses("must check");
-    assert_eq!(band(&mut window)[1..], ["s1,2,4,5  x=2", "s3  x=1"]);
+    assert!(!shows_check(&mut window));
 }
 
 #[test]
-fn a_long_log_scrolls_to_the_check() {
+fn a_long_log_shows_the_entry_that_is_checked() {
     let log = |term: &str| format!("[{}{}]", "1 ".repeat(5), format!("{term} ").repeat(30));
     let play = format!("cluster 3\npreset s1 s2 log={}\npreset s3 log={}\n", log("3"), log("2"));
     let mut window = TestWindow::playing(&play).without_colors();
     window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all");
     window.line("deliver s1->s3 append; deliver s3->s1 append-reply").keys("3");
     window.sees("prevLogIndex 35,");
-    assert!(window.row("s1").contains("»3«") && window.row("s3").contains("»2«"));
+    let indexes = |window: &mut TestWindow| [1, 3].map(|it| highlight(window, it).map(|it| it.0));
+    assert_eq!(indexes(&mut window), [Some(35); 2]);
     window.keys("Esc").sees("prevLogIndex 5,");
-    assert!(window.row("s1").contains("»1«") && window.row("s3").contains("»1«"));
+    assert_eq!(indexes(&mut window), [Some(5); 2]);
 }
 
 #[test]
@@ -242,7 +253,7 @@ fn every_kind_of_refusal_has_its_reason_in_its_own_line() {
 #[test]
 fn elections_of_one_tick_are_one_line_and_a_win_names_its_votes() {
     // At 80x24, the rows of the first commit push the win out.
-    for (height, line) in [(24, "until event leader"), (27, "flush")] {
+    for (height, line) in [(24, "until event leader"), (36, "flush")] {
         let mut window = TestWindow::of(5).sized(80, height);
         window.keys("1 t 3 t 5 t").sees("s1 s3 s5 start elections for term 1");
         window.line(line).sees("s1 becomes leader of term 1 with the votes of s1, s2 and s4");
@@ -261,25 +272,22 @@ fn a_write_to_disk_says_what_is_written_and_what_waits_for_it() {
 fn every_entry_after_a_conflict_is_marked_as_one() {
     let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; submit s1 x=3; elect s2; settle");
-    assert!(window.row("s1").contains("!1  x=2   !1  x=3"), "{}", window.shown());
+    let conflicts = window.entries_of(1).into_iter().filter(|it| it.mark == Some(Mark::Conflict));
+    assert_eq!(conflicts.map(|entry| entry.text).collect::<Vec<_>>(), ["x=2", "x=3"]);
     window.keys("1 Right").sees("#4").sees("a conflict");
 }
 
 #[test]
-fn the_headings_name_a_lagging_store_and_the_column_of_next_indexes() {
+fn next_index_is_shown_from_the_rejection_on() {
     let mut window = with_committed_write().sized(80, 21);
-    window.misses("lags").misses("term next");
-    window.line("isolate s3; submit x=2; settle").sees("◂ lags");
-    window.line("heal; until event backed-off s1").sees("term next");
-    window.line("drop s1->s3 append").sees("term next").sees("▸#3");
+    window.line("isolate s3; submit x=2; settle").misses("nextIndex");
+    window.line("heal; until event backed-off s1").sees_remark(1, "nextIndex for s3 is 3");
 }
 
 #[test]
-fn an_idle_network_has_no_lines() {
-    for nodes in [3, 5] {
-        let shown = TestWindow::of(nodes).line("elect s1; settle").shown();
-        assert!(!shown.chars().any(|sign| ('\u{2801}'..='\u{28ff}').contains(&sign)), "{shown}");
-    }
+fn an_idle_network_shows_no_message() {
+    let rows = TestWindow::of(5).line("elect s1; settle").rows();
+    assert!(!rows.labels.iter().any(|label| matches!(label.part, Part::Message(_))));
 }
 
 #[test]
@@ -308,12 +316,12 @@ fn no_mark_of_a_check_is_left_at_rest() {
             let mut has_shown_check = false;
             let mut moments = Vec::new();
             window.press_until("n", |window| {
-                has_shown_check |= window.shown().contains('»');
+                has_shown_check |= shows_check(window);
                 moments.push(window.app.simulation.history().here());
                 matches!(moments[..], [.., previous, last] if previous == last)
             });
             assert!(has_shown_check || line == lag, "{fault}");
-            window.misses("»").misses("«").misses("prevLogIndex").misses("▸#");
+            assert!(!shows_check(window.misses("prevLogIndex").misses("nextIndex for")));
         }
     }
 }

@@ -1,41 +1,38 @@
-//! The table of servers and logs, and the header: each mark is checked against the cluster's true state.
+//! The rows and the top line: each mark is checked against the cluster's true state.
 
+use super::{assert_shows_command, marked};
 use crate::support::look::{ClockState, ShownClock};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
 use granary::ids::{NodeId, Term};
+use granary::tui::toolkit::picture::placed::{Mark, Part};
 use granary::tui::toolkit::theme::{Palette, Theme};
 use ratatui::style::{Color, Style};
 
 #[test]
 fn a_stale_and_a_current_leader_are_told_apart_at_every_size() {
     let mut window = after(5, TWO_LEADERS);
-    let sizes = [
-        ((60, 20), "▏1✓ !1  x=6   !1  y=7", "▏1✓ ▏2✓ no-op ▏2✓ x=8 ▏2"),
-        ((80, 24), "▏1✓ y=1 !1  x=6   !1  y=7", "▏1✓ y=1 ▏2✓ no-op ▏2✓ x=8 ▏2  y=9"),
-        ((120, 40), "▏1✓ x=5 ▏1✓ y=1 !1  x=6", "▏1✓ y=1 ▏2✓ no-op ▏2✓ x=8 ▏2  y=9"),
-    ];
-    for (size, stale, leading) in sizes {
+    for size in [(60, 20), (80, 24), (120, 40)] {
         window.size = size;
-        assert!(window.row("s1").contains(stale), "{}", window.shown());
-        assert!(window.row("s4").contains(leading), "{}", window.shown());
-        assert!(window.row("s2").contains("☆ stale leader  1"), "{}", window.shown());
-        window.sees("★ s4 leads term 2");
+        window.assert_status(2, "LEADER 1 stale").assert_status(4, "LEADER 2");
+        assert_eq!(marked(&mut window, 1, Mark::Conflict), [4, 5]);
+        assert_eq!(marked(&mut window, 4, Mark::Committed), [5]);
+        assert_shows_command(&mut window, 1, "x=6");
+        assert_shows_command(&mut window, 4, "y=9");
     }
 }
 
 #[test]
 fn palettes_change_no_text_and_ascii_mode_is_pure_ascii() {
     let mut window = after(5, TWO_LEADERS);
-    let table =
-        |window: &mut TestWindow| window.shown().lines().take(8).collect::<Vec<_>>().join("\n");
-    let usual = table(&mut window);
+    let usual = window.rows();
     for (palette, name) in Palette::ALL {
         window.app.preferences.theme = Theme::new(palette, false);
-        assert_eq!(table(&mut window), usual, "{name}");
+        assert_eq!(window.rows(), usual, "{name}");
     }
     window.app.preferences.theme = Theme::new(Palette::Never, true);
-    assert!(table(&mut window).is_ascii(), "{}", window.shown());
+    let (bottom, shown) = (window.rows().area.bottom(), window.shown());
+    assert!(shown.lines().take(bottom.into()).all(str::is_ascii), "{shown}");
 }
 
 #[test]
@@ -44,9 +41,8 @@ fn clusters_of_one_to_nine_have_a_row_per_server() {
         let mut window = after(servers, "tick 30; load 2; tick 9; crash s1");
         for size in [(60, 20), (80, 24), (120, 40), (200, 60)] {
             window.size = size;
-            for server in 1..=servers {
-                window.row(&format!("s{server} "));
-            }
+            let names: Vec<_> = window.rows().names().map(|(server, _)| server.0).collect();
+            assert_eq!(names, (1..=servers).collect::<Vec<_>>(), "{}", window.shown());
         }
     }
 }
@@ -54,21 +50,17 @@ fn clusters_of_one_to_nine_have_a_row_per_server() {
 #[test]
 fn only_the_stale_leaders_entries_are_marked_as_conflicts() {
     let mut window = after(5, SAME_MOMENT).sized(200, 60);
-    window.app.ui.causes.set_follows_newest(false);
-    let mut row = |name: &str| window.row(name).chars().skip(30).take(107).collect::<String>();
-    assert!(!row("s1").contains('!') && !row("s3").contains('!'));
-    assert_eq!(row("s5").matches('!').count(), 2, "{}", row("s5"));
+    let counts = [1, 2, 3, 4, 5].map(|server| marked(&mut window, server, Mark::Conflict).len());
+    assert_eq!(counts, [0, 0, 0, 0, 2], "{}", window.shown());
 }
 
 #[test]
 fn a_committed_entry_is_never_marked_as_a_conflict() {
     // The leader has crashed, and only a stale leader is left.
     let mut window = after(5, "tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1");
-    window.sees("☆ s2 stale, term 1");
-    for server in ["s1", "s3", "s4", "s5"] {
-        assert!(!window.row(server).contains('!'), "{}", window.shown());
-    }
-    assert!(window.row("s2").contains("!1  y=6"), "{}", window.shown());
+    window.assert_status(2, "LEADER 1 stale");
+    let conflicts = [1, 2, 3, 4, 5].map(|server| marked(&mut window, server, Mark::Conflict));
+    assert_eq!(conflicts, [vec![], vec![2], vec![], vec![], vec![]], "{}", window.shown());
 }
 
 #[test]
@@ -81,32 +73,30 @@ fn without_a_leader_only_committed_entries_decide_conflicts() {
         let mut window = after(3, &format!("{two_leaders} {line}"));
         assert_eq!(window.view().leader(), Some(NodeId(1)));
         window.line("crash s1").line("restart s1 s2");
-        assert_eq!(window.row("s1").contains("!1  x=1"), decided, "{}", window.shown());
-        assert!(!window.row("s2").contains('!'), "{}", window.shown());
+        assert_eq!(marked(&mut window, 1, Mark::Conflict) == [2], decided, "{}", window.shown());
+        assert!(marked(&mut window, 2, Mark::Conflict).is_empty(), "{}", window.shown());
     }
 }
 
 #[test]
 fn a_leader_that_reaches_no_majority_is_marked() {
-    for (line, role) in [
-        ("isolate s1", "☆ minority"),
-        ("partition s1 s2 | s3 s4 s5", "☆ minority"),
-        ("cut s1->s2; cut s1->s3; cut s4->s1", "☆ 2-way 2 of 5"),
-        ("crash s2 s3 s4", "☆ minority"),
-        ("crash s2 s3; pause s4", "☆ minority"),
-        ("lose s1->*", "☆ minority"),
+    for (servers, fault, count) in [
+        (5, "isolate s1", "1 of 5"),
+        (5, "partition s1 s2 | s3 s4 s5", "2 of 5"),
+        (5, "cut s1->s2; cut s1->s3; cut s4->s1", "2 of 5"),
+        (5, "crash s2 s3 s4", "2 of 5"),
+        (5, "crash s2 s3; pause s4", "2 of 5"),
+        (5, "lose s1->*", "1 of 5"),
+        (7, "split 12|34567", "2 of 7"),
     ] {
-        let mut window = after(5, "elect s1; settle");
-        window.sees("s1 leads term 1");
-        window.line(line);
-        window
-            .sees(if role.contains("2-way") { "☆ s1 reaches " } else { "☆ s1 minority, " })
-            .misses("s1 leads");
-        assert!(window.row("s1").contains(role), "after {line}");
+        let mut window = after(servers, "elect s1; settle");
+        window.assert_status(1, "LEADER 1").line(fault);
+        window.assert_status(1, "LEADER 1 cut off").sees_remark(1, "majority").misses("s1 leads");
+        let reached = window.picture().rows[0].status.cut_off.map(|it| it.reached.to_string());
+        assert_eq!(reached.as_deref(), Some(count), "after {fault}");
     }
     for line in ["isolate s5", "crash s2 s3", "cut s1 s2; cut s1->s3", "hold s1->*"] {
-        let mut window = after(5, "elect s1; settle");
-        window.line(line).sees("★ s1 leads term 1");
+        after(5, "elect s1; settle").line(line).assert_status(1, "LEADER 1");
     }
 }
 
@@ -129,8 +119,8 @@ fn a_rule_that_is_off_shows_in_the_header_at_every_size_until_it_is_mended() {
         |window: &mut TestWindow| window.shown().lines().next().unwrap_or_default().to_owned();
     for size in [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)] {
         window.size = size;
-        assert!(first(&mut window).contains("1 rule off"), "{}", first(&mut window));
-        assert!(first(&mut window).contains("s1"), "{}", first(&mut window));
+        let line = first(&mut window);
+        assert!(line.contains("majority off") || line.contains("1 rule off"), "{line}");
     }
     window.line("mend majority");
     assert!(!first(&mut window).contains("off"), "{}", first(&mut window));
@@ -139,8 +129,8 @@ fn a_rule_that_is_off_shows_in_the_header_at_every_size_until_it_is_mended() {
 #[test]
 fn a_damaged_disk_is_distinguished_from_a_crash() {
     let mut window = after(5, "elect s1; settle; crash s2 s3; rot s3 1; restart s3");
-    assert!(window.row("s2").contains("✗ DOWN"));
-    assert!(window.row("s3").contains("✗ DISK DAMAGED"), "{}", window.shown());
+    window.assert_status(2, "down 1");
+    assert_eq!(window.text_of(Part::Timer(NodeId(3))), "damaged");
 }
 
 /// The perceived lightness of one of the 256 colours, from 0 to 100.
@@ -190,13 +180,15 @@ fn a_dimmed_entry_is_closer_to_the_background_than_a_committed_one() {
 
 #[test]
 fn the_leaders_pane_lists_every_follower() {
-    for line in ["elect s1; settle", "elect s1; settle; snapshot s1; crash s2; transfer s1 s2"] {
-        for (width, height) in [(180, 50), (190, 50), (250, 70)] {
-            let mut window = crate::support::window::scenarios::after(9, line).sized(width, height);
-            window.keys("1").sees("matchIndex").sees("currentTerm").sees("commitIndex");
-            for follower in 2..=9 {
-                window.sees(&format!("s{follower}  ━━━━━━━━━  1"));
-            }
+    for (line, width, height) in [
+        ("elect s1; settle", 180, 50),
+        ("elect s1; settle", 250, 70),
+        ("elect s1; settle; snapshot s1; crash s2; transfer s1 s2", 250, 70),
+    ] {
+        let mut window = after(9, line).sized(width, height);
+        window.keys("1").sees("matchIndex").sees("currentTerm").sees("commitIndex");
+        for follower in 2..=9 {
+            window.sees(&format!("s{follower}  ━━━━━━━━━  1"));
         }
     }
 }
@@ -204,25 +196,10 @@ fn the_leaders_pane_lists_every_follower() {
 #[test]
 fn the_header_and_the_roles_use_words() {
     let mut window = TestWindow::of(5);
-    let clock = ShownClock::of(&window.sees("safety checks ok").keys("t e").shown());
+    let clock = ShownClock::of(&window.keys("t e").shown());
     assert_eq!((clock.state, clock.tick, clock.is_mid_tick), (ClockState::Paused, Some(1), true));
     assert!(!ShownClock::of(&window.keys("s").shown()).is_mid_tick);
     let mut window = after(7, "elect s3; settle; split 23|14567");
-    assert!(window.sees("checks ok").row("s3").contains("☆ minority"), "{}", window.shown());
-    window.line("split 1|2|3|4|567").sees("split 1│2│3│4│567 NO QUORUM");
-}
-
-#[test]
-fn the_top_line_counts_the_servers_of_a_minority() {
-    for (servers, fault, count) in [
-        (5, "isolate s1", "1 of 5"),
-        (5, "partition s1 s2 | s3 s4 s5", "2 of 5"),
-        (5, "crash s2 s3 s4", "2 of 5"),
-        (5, "crash s2 s3; pause s4", "2 of 5"),
-        (5, "lose s1->*", "1 of 5"),
-        (7, "split 12|34567", "2 of 7"),
-    ] {
-        let mut window = after(servers, &format!("elect s1; settle; {fault}"));
-        window.sees(&format!("☆ s1 minority, {count}"));
-    }
+    window.assert_status(3, "LEADER 1 cut off").misses("NO QUORUM");
+    window.line("split 1|2|3|4|567").sees("split s1 │ s2 │ s3 │ s4 │ s5-7").sees("NO QUORUM");
 }

@@ -64,7 +64,7 @@ fn crashes_and_cuts_alone_continue_the_same_run() {
     ] {
         let mut edited = after(5, CONFLICT);
         let mut typed = after(5, CONFLICT);
-        edited.keys(keys).misses("Not kept").keys("Enter").misses("What if");
+        edited.keys(keys).misses("Not kept").keys("Enter").misses("what if");
         typed.line(line);
         let [edited, typed] =
             [edited, typed].map(|mut it| (it.line("tick 25").view().last_event(), state(&it)));
@@ -85,13 +85,13 @@ fn one_key_returns_to_the_moment_before_any_edit() {
         let mut window = after(5, CONFLICT).sized(width, height);
         let before = (state(&window), window.view().now());
         window.keys("1 I Backspace Enter 4 t s s s");
-        assert!(window.shown().lines().next().is_some_and(|it| it.contains("What if")));
-        window.sees("Y returns").keys("V").sees("What if").sees("Y returns").keys("V");
+        assert!(window.shown().lines().next().is_some_and(|it| it.contains("what if")));
+        window.sees("Y returns").keys("V").sees("what if").sees("Y returns").keys("V");
         // More edits than the window keeps earlier runs.
         for term in 10..22 {
             window.keys(&format!("1 I term={term} Enter s"));
         }
-        window.keys("Y").misses("What if");
+        window.keys("Y").misses("what if");
         assert_eq!((state(&window), window.view().now()), before);
         window.keys("4 I down Enter").sees("Y returns").keys("s s Y");
         assert_eq!((state(&window), window.view().now()), before);
@@ -125,7 +125,7 @@ fn a_fault_that_a_task_forbids_starts_a_new_run() {
 fn textbook_mode_keeps_the_mark_and_the_way_back() {
     let mut window = after(3, "elect s1; settle").sized(80, 24);
     let before = state(&window);
-    window.keys("2 I space 1 Enter").line("textbook").sees("Figure 2  What if  Y returns");
+    window.keys("2 I space 1 Enter").line("textbook").sees("what if  Y returns  Figure 2");
     assert_eq!(state(window.keys("Y")), before);
     window.line("new preset all term=1 vote=s1; preset s1 role=leader").misses("no leader yet");
 }
@@ -177,7 +177,7 @@ fn starting_over_and_saving_keep_the_edit_with_its_crashes_and_cuts() {
     window.keys("1 I Backspace space down Enter");
     let edited = state(&window);
     assert_eq!(state(window.keys("H 1 r s s s R")), edited);
-    assert_eq!(state(restored(&window).sees("What if").keys("s R")), edited);
+    assert_eq!(state(restored(&window).sees("what if").keys("s R")), edited);
 }
 
 #[test]
@@ -270,7 +270,7 @@ fn the_verdict_on_a_crash_is_the_one_that_the_run_gives_after_it() {
 fn a_new_run_from_an_unchanged_moment_says_what_it_lacks_before_it_starts() {
     let mut window = after(3, "elect s1; settle; submit Pet=owl");
     window.keys("I").misses("Not kept").keys("Ctrl-O").sees("Not kept: messages in flight");
-    window.keys("Ctrl-O").misses("Not kept").keys("Ctrl-O Enter").sees("What if");
+    window.keys("Ctrl-O").misses("Not kept").keys("Ctrl-O Enter").sees("what if");
 
     let mut window = after(3, "break one-vote-per-term; elect s1 s2; tick 2").sized(200, 50);
     window.keys("Esc I").misses("→").keys("Ctrl-O").sees("candidate→follower").misses("follows");

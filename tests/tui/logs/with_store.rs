@@ -1,9 +1,11 @@
-//! Servers, Logs and Store with ordinary data, and the notes that must stay true when room is short.
+//! The rows and Store with ordinary data, and the notes that must stay true when room is short.
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use crate::tui::store::band::band;
+use crate::tui::store::pane_text;
+use granary::ids::{Index, NodeId};
 use granary::tui::state::{Pane, Screen};
+use granary::tui::toolkit::picture::placed::{Mark, Part};
 use granary::tui::view_model::store_keys::Keys;
 
 const SIZES: [(u16, u16); 5] = [(80, 24), (100, 30), (120, 30), (120, 40), (200, 45)];
@@ -20,28 +22,30 @@ fn diverged(servers: u64) -> TestWindow {
     after(servers, &STEPS.join("; "))
 }
 
-/// A pane's text, with runs of spaces collapsed.
-fn text_of(window: &mut TestWindow, pane: Pane) -> String {
-    let area = window.layout().inner(pane);
-    let frame = window.frame();
-    let rows = area.rows().map(|row| row.positions().map(|it| frame[it].symbol()).collect());
-    rows.collect::<Vec<String>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
+/// The texts of a server's entries on the screen.
+fn commands(window: &mut TestWindow, server: u64) -> Vec<String> {
+    window.entries_of(server).into_iter().map(|entry| entry.text).collect()
+}
+
+#[track_caller]
+fn assert_command(window: &mut TestWindow, server: u64, command: &str) {
+    let is_there = commands(window, server).iter().any(|text| text == command);
+    assert!(is_there, "s{server} has no `{command}` on:\n{}", window.shown());
 }
 
 #[track_caller]
 fn assert_has(window: &mut TestWindow, pane: Pane, text: &str) {
-    assert!(text_of(window, pane).contains(text), "no `{text}` in {pane:?}:\n{}", window.shown());
+    assert!(pane_text(window, pane).contains(text), "no `{text}` in {pane:?}:\n{}", window.shown());
 }
 
 #[test]
-fn the_three_titles_never_move() {
+fn the_rows_and_the_store_never_move() {
     for (servers, (width, height)) in
         [3, 5, 9].into_iter().flat_map(|it| SIZES.map(|size| (it, size)))
     {
-        // The welcome covers the store's band.
         let mut window = after(servers, "elect s1").sized(width, height);
         let places = |window: &mut TestWindow| {
-            ["─ Servers ", "─ Logs ", " Store ─"].map(|title| window.position_of(title))
+            (window.layout().inner(Pane::Logs), window.position_of(" Store ─"))
         };
         let first = places(&mut window);
         for step in STEPS.into_iter().chain(["heal; tick 4", "settle", "snapshot s2; tick 20"]) {
@@ -51,31 +55,19 @@ fn the_three_titles_never_move() {
 }
 
 #[test]
-fn the_first_conflict_and_the_newest_entry_are_readable_in_logs_that_scroll() {
-    for count in [60, 600] {
+fn the_first_conflict_and_the_newest_command_are_readable_in_logs_of_any_length() {
+    for count in [1, 8, 60, 600] {
         let mut window = diverged(5);
         window.line(&format!("repeat {count}: submit s2 day=friday$i")).line("settle");
         for size in SIZES {
             window.size = size;
-            let [stale, leader] = ["s1", "s2"].map(|name| window.row(name).replace(' ', ""));
-            assert!(stale.contains("!1city=rome"), "{}", window.shown());
-            assert!(leader.contains("▏2✓city=oslo"), "{}", window.shown());
-            assert!(leader.contains(&format!("▏2✓day=friday{count}")), "{}", window.shown());
-            window.misses("✓!");
-        }
-    }
-}
-
-#[test]
-fn the_first_conflict_and_the_newest_command_are_on_the_screen_beside_whole_logs() {
-    for count in [1, 8] {
-        let mut window = diverged(5);
-        window.line(&format!("repeat {count}: submit s2 day=friday$i")).line("settle");
-        for size in SIZES {
-            window.size = size;
-            let logs = window.row("s1") + window.shown().lines().nth(1).unwrap_or_default();
-            assert!(logs.contains("city=rome"), "{}", window.shown());
-            window.sees(&format!("day=friday{count}"));
+            for (server, command, mark) in [
+                (1, "city=rome".to_owned(), Mark::Conflict),
+                (2, format!("day=friday{count}"), Mark::Committed),
+            ] {
+                let last = window.entries_of(server).pop().map(|entry| (entry.text, entry.mark));
+                assert_eq!(last, Some((command, Some(mark))), "\n{}", window.shown());
+            }
         }
     }
 }
@@ -85,8 +77,7 @@ fn the_entry_under_the_cursor_is_expanded() {
     let mut window = diverged(3);
     window.keys("2 Right g");
     for command in ["name=alice", "city=paris", "color=blue", "count=42", "del color"] {
-        let row = window.keys("Right").row("s2").replace("✓ ", "✓");
-        assert!(row.contains(&format!("1✓{command}")), "{command}");
+        assert_command(window.keys("Right"), 2, command);
     }
 }
 
@@ -97,26 +88,16 @@ fn zooming_shows_every_command_in_full() {
         window.keys("z").sees("name=alice").sees("city=rome").sees("del color").keys("z");
         window
             .line(&format!("submit s2 url=\"{URL}\"; settle"))
-            .sees(if servers < 9 { "z shows all" } else { "[z] full logs" })
+            .sees("[z] full logs")
             .sees("url=https:");
         assert!(
-            text_of(window.keys("z"), Pane::Logs).replace(' ', "").contains(URL),
+            pane_text(window.keys("z"), Pane::Logs).replace(' ', "").contains(URL),
             "{}",
             window.shown()
         );
         window.line("repeat 40: submit s2 n=$i").sees("n=40").misses("name=alice");
         window.keys("g Down Enter").sees("entry #2 of s2");
     }
-}
-
-#[test]
-fn next_and_match_are_those_of_the_leader_that_the_title_names() {
-    let mut window = diverged(3).sized(120, 30);
-    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 7 0 │");
-    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 7 6 │");
-    // Only for s3 do the two leaders have a different nextIndex.
-    assert_has(&mut window, Pane::Logs, "s3 ● follower 2 15 s2 8 7 6 │");
-    assert_has(window.keys("2"), Pane::Logs, "s3 ● follower 2 15 s2 8 9 8 │");
 }
 
 #[test]
@@ -131,12 +112,12 @@ fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
 
 #[test]
 fn the_store_table_prefers_columns_and_keeps_applied_without_them() {
-    let mut window = diverged(5).sized(120, 30);
+    let mut window = diverged(5).sized(100, 30);
     assert_has(&mut window, Pane::Store, "s1 s2-5 applied");
     window.line("submit s2 pet=cat; tick 2");
-    let columns = "s1 s2 s3-5 applied #6 #9 #8 city paris oslo oslo pet · cat ·";
+    let columns = "s1 s2 s3-5 applied #6 #9 #8 city paris oslo oslo pet not set cat not set";
     assert_has(&mut window, Pane::Store, columns);
-    window.line("settle; submit s2 pet=hippopotamus; tick 2");
+    window.line("settle; submit s2 pet=hippopotamus_calf; tick 2");
     assert_has(&mut window, Pane::Store, "applied s1 #6 s2 #10 s3-5 #9 city s1 paris s2-5 oslo");
 }
 
@@ -146,14 +127,16 @@ fn values_that_differ_are_never_shortened_to_the_same_text() {
         let [old, new] =
             ["8", "9"].map(|it| format!("submit due=\"{}\"; settle", pattern.replace('?', it)));
         let line = format!("elect s1; settle; {old}; isolate s3; {new}");
-        let mut window = after(3, &line).sized(80, 19);
-        let [first, last] = ["s1", "s3"].map(|name| {
-            window.row(name).split_once('│').expect("a separator").1.replace(['◂', ' '], "")
-        });
-        assert!(window.row("role").contains("│ due") && first != last, "{}", window.shown());
-        let table = text_of(&mut window.sized(120, 30), Pane::Store);
-        let row: Vec<_> = table.split(' ').filter(|word| word.contains(['8', '9'])).collect();
-        assert!(matches!(row[..], [new, old] if new.contains('9') && old.contains('8')), "{table}");
+        for (width, height) in [(60, 20), (80, 19), (120, 30)] {
+            let table = pane_text(&mut after(3, &line).sized(width, height), Pane::Store);
+            let mut row: Vec<_> =
+                table.split(' ').filter(|word| word.contains(['8', '9'])).collect();
+            row.dedup();
+            assert!(
+                matches!(row[..], [new, old] if new.contains('9') && old.contains('8')),
+                "{table}"
+            );
+        }
     }
 }
 
@@ -184,8 +167,9 @@ fn the_client_line_says_that_it_counts_only_voters() {
 #[test]
 fn an_entry_that_came_back_is_not_lost_again_after_a_snapshot() {
     let mut window = after(3, "elect s1; settle; set sync 3; submit x=1; tick; crash s2");
-    assert!(window.row("s2").contains("lost"), "{}", window.shown());
-    window.line("restart s2; set sync 0; tick 9; submit y=2; settle; snapshot s2").misses("✗");
+    window.sees_remark(2, "lost");
+    window.line("restart s2; set sync 0; tick 9; submit y=2; settle; snapshot s2");
+    assert_eq!(window.text_of(Part::Remark(NodeId(2))), "", "\n{}", window.shown());
 }
 
 #[test]
@@ -193,8 +177,12 @@ fn a_deletion_is_not_mistaken_for_the_new_entries_and_hides_neither_its_reason_n
     let mut window =
         after(5, "elect s1; settle; split 12|345; submit s1 x=1 y=2; elect s3; settle");
     window.line("submit a=1 b=2 c=3 d=4; settle; heal; settle");
-    window.sees("s1 s2 deleted old #2-3").sees("#2 was different.");
-    assert_eq!(band(&mut window), ["4 keys", "all 5  a=1  b=2  c=3  d=4"]);
+    for server in [1, 2] {
+        window.sees_remark(server, "deleted #2-3: term 1, not 2");
+        assert_command(&mut window, server, "a=1");
+    }
+    window.sees("#2 was different.");
+    assert_has(&mut window, Pane::Store, "a 1 1 1 1 1 b 2 2 2 2 2 c 3 3 3 3 3 d 4 4 4 4 4");
 }
 
 #[test]
@@ -206,66 +194,61 @@ fn a_wiped_server_shows_that_it_lost_its_snapshot() {
         );
         for size in SIZES {
             window.size = size;
-            window.sees(&format!("✗ lost {range}, including its snapshot"));
+            window.sees_remark(2, &format!("lost {range}")).sees_remark(2, "its snapshot");
         }
         window.line("restart s2; elect s3; settle").misses("its snapshot");
     }
 }
 
 #[test]
-fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
+fn a_loss_keeps_its_remark_during_a_check_of_another_server() {
     let mut window = after(5, "elect s1; settle; submit a=1 b=2 c=3 d=4; settle").sized(60, 20);
     window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
     window
-        .without_colors()
-        .sees("»1✓ d=4  matchIndex 5")
-        .sees("s3 must check ─")
-        .sees("✗ #1-6 lost");
+        .sees_remark(1, "nextIndex for s3 is 6")
+        .sees("s3 must check")
+        .sees_remark(2, "lost #1-6");
 }
 
 #[test]
 fn the_presenter_view_says_when_it_shows_the_past() {
-    after(3, "tick 20").keys("V").misses("IN PAST").keys("b").sees("IN PAST: tick 19");
+    after(3, "tick 20").keys("V").misses("IN PAST").keys("b").sees("IN PAST tick 19");
 }
 
 #[test]
 fn showing_only_the_logs_is_independent_of_the_zoom() {
+    let text = "both act as leader";
     let mut window = diverged(3);
-    window.keys("z V").sees("s2 leads term 2").keys("z").misses("s2 leads").sees("city=oslo");
-    window.keys("Esc").sees("s2 leads term 2").keys("z V").sees("─ Servers ─");
+    window.keys("z V").sees(text).keys("z").misses(text).sees("city=oslo");
+    window.keys("Esc").sees(text).keys("z V").sees("─ Why ─");
     window.app.ui.display.set_screen(Screen::PresenterLogs);
-    window.misses("s2 leads").sees("city=oslo");
+    window.misses(text).sees("city=oslo");
 }
 
 #[test]
-fn a_narrow_store_moves_the_key_into_its_heading_to_keep_the_values_whole() {
-    diverged(5).sized(60, 20).sees("│ city +2").sees("│◂paris").sees("│ oslo");
+fn the_narrowest_store_keeps_ordinary_values_whole() {
+    assert_has(&mut diverged(5).sized(60, 20), Pane::Store, "city paris oslo");
     let mut window =
         after(3, "elect s1; settle; submit a=1; settle; isolate s3; submit price=1000000; settle");
-    window.size = (80, 19);
-    window.sees("│ price +1").sees("│ 1000000").sees("│◂not set");
+    window.size = (60, 20);
+    assert_has(&mut window, Pane::Store, "price 1000000");
 }
 
 #[test]
-fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
+fn a_long_conflicting_command_matters_more_than_the_newest() {
     let mut window =
         after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
     window.line("submit s2 deadline=2026-12-29; settle; tick 20");
-    window.sees("!1  city=Johannesburg").sees("▏2✓ deadline=2026-12-29");
-    window.size = (80, 19);
-    window.sees("!1  city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
-    window.line("repeat 19: submit s2 next_review=2027-01-15").line("settle");
-    window.line("tick 20").sees("#22 next_review=2027-01-15");
-    let mut window = window.sized(66, 20);
-    window.sees("!1  city=Johannesburg").sees("s2's #22 is next_review=2027-01-15");
-    window.sized(60, 20).sees("!1  city=Johannesburg");
+    assert_command(&mut window, 1, "city=Johannesburg");
+    assert_command(&mut window, 2, "deadline=2026-12-29");
+    window.line("repeat 19: submit s2 next_review=2027-01-15").line("settle; tick 20");
+    assert_command(&mut window, 1, "city=Johannesburg");
 }
 
 #[test]
 fn an_empty_value_is_written_the_same_way_in_the_log_and_the_client_line() {
-    after(3, "elect s1; settle; submit note=\"\"; settle")
-        .sees("✓ note=\"\"")
-        .sees("client  note=\"\" at s1");
+    let mut window = after(3, "elect s1; settle; submit note=\"\"; settle");
+    assert_command(window.sees("client  note=\"\" at s1"), 1, "note=\"\"");
 }
 
 #[test]
@@ -274,14 +257,18 @@ fn the_last_entry_of_each_log_is_in_view() {
     for fault in ["crash s5", "isolate s4", "tick"] {
         window.line("repeat 20: submit s1 n=$i").line("settle").line(fault);
     }
-    let indexes = window.row("role");
-    assert!(["21", "41", "61"].iter().all(|index| indexes.contains(index)), "{indexes}");
+    for (server, last) in [(5, 21), (4, 41), (1, 61)] {
+        let shown = window.entries_of(server).pop().map(|entry| *entry.indexes.end());
+        assert_eq!(shown, Some(Index(last)), "\n{}", window.shown());
+    }
 }
 
 #[test]
-fn a_shortened_url_keeps_both_ends_and_the_title_offers_the_zoom() {
+fn a_shortened_url_keeps_both_ends() {
     let mut window = after(3, &format!("elect s1; settle; submit url=\"{URL}\"")).sized(120, 30);
-    window.sees("url=https://…to/a/page").sees("z shows all");
+    let text = commands(&mut window, 1).pop().expect("s1 has the entry");
+    let (start, end) = text.split_once('…').expect(&text);
+    assert!(start.starts_with("url=https://") && end.ends_with("to/a/page"), "{text}");
 }
 
 #[test]
@@ -294,20 +281,25 @@ fn the_store_shows_the_preset_key_that_a_text_mentions() {
         "last-term-first",
     ] {
         let mut window = TestWindow::shipped(&format!("rules/{rule}"));
-        let is_shown = (0..30).any(|_| window.keys("PgDn").shown().contains("│◂k2=t"));
+        let is_shown = (0..30).any(|_| {
+            let table = pane_text(window.keys("PgDn"), Pane::Store);
+            window.shown().contains("differ") && table.contains("k2 t")
+        });
         assert!(is_shown, "{}", window.shown());
     }
 }
 
 #[test]
-fn a_small_window_keeps_the_warning_and_the_walls_when_no_group_has_a_majority() {
+fn a_small_window_keeps_the_warning_and_the_sides_when_none_has_a_majority() {
     let mut window = after(7, "split 147|25|36; elect s3 s5").sized(60, 20);
-    let network = text_of(window.sees("NO QUORUM"), Pane::Network);
-    assert!((1..=2).contains(&network.matches('✗').count()), "{}", window.shown());
+    let rows = window.sees("NO QUORUM").sees("split s1,4,7 │ s2,5 │ s3,6").rows();
+    let order: Vec<_> = rows.names().map(|(server, _)| server.0).collect();
+    assert_eq!(order, [1, 4, 7, 2, 5, 3, 6], "\n{}", window.shown());
 }
 
 #[test]
-fn the_caption_has_the_first_conflicting_command_if_the_pane_is_too_narrow_for_it() {
+fn the_zoom_is_offered_for_a_conflicting_command_that_does_not_fit() {
     let line = "elect s1; settle; submit a=1; settle; isolate s1; submit s1 city=Frankfurt_am_Main";
-    after(5, line).sized(60, 20).line("elect s2; settle").sees("s1's #3 is city=Frankfurt_am_Main");
+    let mut window = after(5, line).sized(60, 20);
+    window.line("elect s2; settle").sees("[z] full logs").keys("z").sees("city=Frankfurt_am_Main");
 }

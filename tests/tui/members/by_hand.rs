@@ -1,6 +1,6 @@
 //! Changes of members, snapshots and lost disks, with `n` as the only way to let time pass.
 
-use super::{elected, now_text, press_n_until_rest};
+use super::{elected, has_entry, is_candidate, now_text, press_n_until_rest};
 use crate::support::window::TestWindow;
 use crate::tui::milestones::caption;
 use granary::ids::NodeId;
@@ -97,28 +97,23 @@ fn now_tells_voters_from_other_servers() {
 #[test]
 fn now_explains_the_election_after_the_leader_has_removed_itself() {
     let mut window = elected(4, false);
-    window.line("remove s1").press_until("n", |it| it.shown().contains("◆ s"));
+    window.line("remove s1").press_until("n", |it| (2..=4).any(|id| is_candidate(it, id)));
     window.sees("needs 2 of 3: a majority");
     press_n_until_rest(&mut window).sees("and all members agree");
 }
 
 #[test]
-fn a_removed_candidate_is_not_shown_with_votes_of_its_old_voters() {
+fn a_removed_candidate_is_marked_as_out_and_others_do_not_count_it() {
     for (width, height) in [(80, 24), (120, 30)] {
         let mut window = elected(5, false).sized(width, height);
-        window.line("remove s5").press_until("n", |it| it.row("s5").contains("CANDIDATE"));
-        window.keys("n");
+        window.line("remove s5").press_until("n", |it| is_candidate(it, 5)).keys("n");
         for keys in ["", "V"] {
-            let shown = window.keys(keys).misses("of 5 votes").misses("votes win").shown();
-            let top = shown.lines().next().unwrap_or_default();
-            assert!(top.contains("s5 was removed, and does not know it"), "{shown}");
+            window.keys(keys).assert_status(5, "CANDIDATE 2 out");
+            window.sees_remark(5, "does not know that it is out").sees("s5 was removed");
         }
-        window.keys("V");
-        window
-            .sized(80, 24)
-            .sees("no leader. s5 was removed, and does not know it.")
-            .line("elect s2")
-            .sees("◆ s2 has 1 of 4 votes");
+        window.keys("V").line("elect s2").sees_remark(2, "has 1 vote, needs 3");
+        let votes = window.picture().row(NodeId(2)).and_then(|row| row.votes);
+        assert_eq!(votes.map(|count| count.to_string()).as_deref(), Some("1 of 4"));
     }
 }
 
@@ -143,8 +138,11 @@ fn a_server_that_missed_compacted_entries_gets_the_snapshot() {
 #[test]
 fn a_short_snapshot_is_called_a_snapshot() {
     let mut window = elected(3, false);
-    window.line("snapshot s1").sees("▏snapshot").keys("c k=1 Enter n n n").line("snapshot s1");
-    window.sees("▏snapshot").keys("V").sees("▏snapshot").misses("~");
+    assert!(has_entry(window.line("snapshot s1"), 1, "snap"), "{}", window.shown());
+    window.keys("c k=1 Enter n n n").line("snapshot s1");
+    for keys in ["", "V"] {
+        assert!(has_entry(window.keys(keys), 1, "snapshot"), "{}", window.shown());
+    }
 }
 
 #[test]
@@ -190,13 +188,12 @@ fn a_change_keeps_its_name_when_only_new_servers_have_it() {
         window.line(line);
     }
     assert!(window.view().node(NodeId(1)).unwrap().members().voters.len() == 3);
-    let row = window.row("s4  ●");
-    assert!(row.contains("+s4") && row.contains("+s5"), "{}", window.shown());
+    assert!(["+s4", "+s5"].iter().all(|it| has_entry(&mut window, 4, it)), "{}", window.shown());
 }
 
 #[test]
-fn the_projector_names_the_candidate_if_its_rival_needs_fewer_votes() {
+fn rivals_with_different_voters_each_show_the_votes_that_they_need() {
     let mut window = split_as_in_figure_10();
-    window.keys("V").line("elect s4").sees("3 votes win");
-    window.line("elect s2").misses("votes win").sees("s2 needs 2");
+    window.keys("V").line("elect s4").sees_remark(4, "needs 3");
+    window.line("elect s2").sees_remark(4, "needs 3").sees_remark(2, "needs 2");
 }

@@ -3,9 +3,11 @@
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::choose_from_menu;
 use crate::support::window::scenarios::after;
+use crate::tui::store::pane_text;
 use granary::cluster::NodeView;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
+use granary::tui::state::Pane;
 
 /// s1 has appended `C_old,new` for s3, s4 and s5, and only the old voters have it.
 const STUCK: &str = "elect s1; settle; members s3 s4 s5 as change; crash s4 s5; settle";
@@ -35,7 +37,11 @@ fn the_menu_and_n_take_three_servers_to_five() {
     next_until_committed(&mut window, 2);
     window.sees("C_new").sees("waits: on 1 disk, needs 3").misses("not applied yet");
     next_until_committed(&mut window, 3);
-    window.keys("n").sees("ok after").sees("5 of 5 connected");
+    window.keys("n").sees("ok after");
+    assert_eq!(window.view().members().voters.len(), 5);
+    for server in 2..=5 {
+        window.assert_status(server, "follower 1");
+    }
 }
 
 #[test]
@@ -55,7 +61,8 @@ fn the_menu_and_n_replace_the_leader() {
 fn a_stuck_change_names_the_set_that_lacks_its_majority() {
     let mut window = after(3, STUCK).sized(200, 50);
     window.sees("old 3 of 3, new 1 of 3").sees("NO QUORUM").misses("minority");
-    window.sees("stuck: no majority of the new voters");
+    let clients = pane_text(&mut window, Pane::Store);
+    assert!(clients.contains("stuck: no majority of the new voters"), "{}", window.shown());
     window.line("why s1").sees("needs 2 of the new voters");
     window.sees("1 more copy among the new voters");
 }

@@ -53,7 +53,7 @@ fn joint_is_shown_if_only_a_snapshot_has_it() {
         without_noop(&format!("{JOINT_COMMITTED}; snapshot s2; crash s1; elect s2; tick 6"));
     window.sees("copies of #2").sees("old 3 of 3, needs 2").sees("new 3 of 3, needs 2");
     window.sees("C_old,new is committed, and in s2's snapshot.").sees("waits for a write");
-    window.keys("V").sees("Copies of #2").sees("✓ majority");
+    window.keys("V").sees("Copies of #2").sees("old 3 of 3, needs 2").sees("new 3 of 3, needs 2");
 }
 
 #[test]

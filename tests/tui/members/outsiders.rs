@@ -1,6 +1,6 @@
 //! Servers that run although they are no members: removed, refused, or added by an entry that was discarded.
 
-use super::{elected, now_text};
+use super::{elected, is_candidate, now_text};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 
@@ -28,7 +28,7 @@ fn newcomers_of_a_discarded_change_are_marked_and_explained() {
                 "{subject} only in an abandoned entry. With no heartbeats, {verb} asking for votes."
             );
             assert!(now_text(&mut window).starts_with(&expected), "{}", window.shown());
-            assert!(window.row("s5").contains("○ out"), "{}", window.shown());
+            assert!(window.status_of(5).ends_with(" out"), "{}", window.shown());
             window.sees("set checkquorum on").misses("follow s5");
             window.keys("V").sees(subject);
         }
@@ -49,21 +49,21 @@ fn the_offered_remedies_end_the_disruption() {
 #[test]
 fn a_change_that_can_still_commit_is_not_called_discarded() {
     let mut window = after(4, "elect s2; settle; add s5; split 25|134; settle; crash s2");
-    window.misses("discarded").misses("○ out");
+    window.misses("discarded").misses("abandoned").assert_status(5, "follower 1");
 }
 
 #[test]
 fn the_projector_marks_a_removed_candidate_beside_a_leader() {
     let mut window = elected(5, false);
     window.line("remove s3; set checkquorum on").keys("V");
-    window.press_until("n", |it| it.shown().contains("◆ s3"));
-    window.sees("◆ s3 out").sees("s3 was removed");
+    window.press_until("n", |it| is_candidate(it, 3));
+    window.assert_status(3, "CANDIDATE 2 out").sees("s3 was removed");
 }
 
 #[test]
 fn a_refused_newcomer_is_not_called_new() {
     let mut window = elected(4, false);
     window.line("add s5").line("learner s6");
-    assert!(window.row("s5").contains("○ new"), "{}", window.shown());
-    assert!(window.row("s6").contains("○ not added"), "{}", window.shown());
+    window.assert_status(5, "follower 0 new");
+    window.assert_status(6, "follower 0 out").sees_remark(6, "was not added");
 }

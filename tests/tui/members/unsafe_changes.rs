@@ -1,7 +1,6 @@
 //! Figure 10 by hand, and alarms in the presenter view.
 
 use super::elected;
-use crate::support::look::ShownClock;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 
@@ -51,7 +50,7 @@ fn both_views_show_the_majorities_of_two_leaders() {
 #[test]
 fn leaders_whose_majorities_share_a_server_get_no_rows() {
     let mut window = after(3, "break one-vote-per-term; cut s1 s3; elect s1 s3");
-    window.press_until("n", |it| it.shown().contains("s1 s3 lead term 1"));
+    window.press_until("n", |it| [1, 3].iter().all(|id| it.status_of(*id).starts_with("LEADER 1")));
     window.misses("in both majorities").keys("Esc").misses("Members");
 }
 
@@ -60,12 +59,13 @@ fn the_projector_stays_at_an_alarm_and_keeps_the_warnings() {
     for (width, height) in [(80, 24), (120, 30)] {
         let mut window = elected(3, false).sized(width, height);
         window.keys("V").line("break both-majorities");
-        assert!(top_line(&mut window).contains("1 rule off"), "{}", window.shown());
+        assert!(top_line(&mut window).contains("both-majorities off"), "{}", window.shown());
         window.line("members s1 s4 s5 s6; split 1456|23");
         window.press_until("n", |it| it.app.ui.alarm.is_open());
-        window.sees("✗ VIOLATED commit-quorum").sees("go on").misses("─ Servers");
+        window.sees("✗ VIOLATED commit-quorum").sees("go on");
+        assert!(window.app.ui.display.presents());
         window.keys("Enter").misses("✗ VIOLATED").misses("go on");
         let top = top_line(&mut window);
-        assert!(top.contains("1 rule off  VIOLATED") && ShownClock::read(&top).is_none(), "{top}");
+        assert!(top.contains("both-majorities off") && top.contains("VIOLATED"), "{top}");
     }
 }

@@ -1,8 +1,7 @@
-//! In random runs, a caption agrees with the order of the events, with the scene, and with the Why pane.
+//! In random runs, a caption agrees with the order of the events, with the rows, and with the Why pane.
 
 use super::{act_at_random, bold_sentence, caption, random_window};
 use crate::support::effort::short_or_long;
-use crate::support::look::without_margin;
 use crate::support::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
@@ -84,22 +83,22 @@ fn check_order(text: &str, events: &[ClusterEvent]) -> bool {
     has_two
 }
 
-/// If the bold sentence is a step of a repair, checks that the scene shows one of its servers. Returns whether it is.
-fn check_scene(window: &mut TestWindow, bold: &str) -> bool {
+/// If the bold sentence is a step of a repair, checks that the rows mark the check or the deletion of one of its
+/// servers, or no check at all. Returns whether they mark one.
+fn check_rows(window: &mut TestWindow, bold: &str) -> bool {
     let (mut servers, verbs) = parse(bold);
     if let Some((_, receivers)) = bold.split_once(" sends ") {
         servers = receivers.split([' ', ',']).collect();
     } else if !verbs.contains(&"delete") && (!verbs.contains(&"reject") || bold.contains("stale")) {
         return false;
     }
-    let shown = window.shown();
-    let rows = shown.lines().map(without_margin);
-    let is_log =
-        |row: &&str| row.starts_with('s') && row.chars().nth(3).is_some_and(|it| !it.is_ascii());
-    let logs: Vec<_> = rows.filter(is_log).map(|row| &row[..2]).collect();
-    // The overview has all logs.
-    assert!(logs.iter().any(|it| servers.contains(it)), "{bold}\n{shown}");
-    true
+    let picture = window.picture();
+    let compared = picture.comparison.as_ref().map(|comparison| comparison.receiver);
+    let is_marked = picture.rows.iter().any(|row| {
+        servers.contains(&&*row.name) && (compared == Some(row.server) || row.log.deleted.is_some())
+    });
+    assert!(is_marked || compared.is_none(), "{bold}\n{}", window.shown());
+    is_marked
 }
 
 /// Checks that the Why pane has its cursor on the event of the bold sentence.
@@ -131,7 +130,7 @@ fn check_why(window: &mut TestWindow, bold: &str) -> bool {
 }
 
 #[test]
-fn a_caption_agrees_with_the_events_the_scene_and_why() {
+fn a_caption_agrees_with_the_events_the_rows_and_why() {
     let (mut with_two_events, mut repairs, mut explained) = (0, 0, 0);
     for seed in 0..short_or_long(21, 84) {
         let mut rng = SeededRng::new(seed, Purpose::Faults, 0, 0);
@@ -153,7 +152,7 @@ fn a_caption_agrees_with_the_events_the_scene_and_why() {
             with_two_events += usize::from(check_order(&text, &events));
             let bold = bold_sentence(&mut window);
             let bold = bold.unwrap_or_else(|| panic!("nothing is bold:\n{}", window.shown()));
-            repairs += usize::from(check_scene(&mut window, &bold));
+            repairs += usize::from(check_rows(&mut window, &bold));
             explained += usize::from(check_why(&mut window, &bold));
         }
     }

@@ -1,10 +1,9 @@
 //! What a caption concludes in the present tense is true of the cluster that is drawn beside it.
 
-use super::{act_at_random, caption, captions, random_window};
+use super::{act_at_random, caption, captions, pick, random_window};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use crate::tui::subject::random::pick;
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::NodeId;
 use granary::node::Role;
@@ -85,7 +84,9 @@ fn conclusions_are_true_of_the_picture_in_random_runs() {
             for _ in 0..6 {
                 done.push(pick(&mut rng, &["n", "n", "n", "s"]).to_owned());
                 let shown = window.keys(&done[done.len() - 1]).shown();
-                for (kind, is_true) in shown.lines().filter_map(|it| judge(window.view(), it)) {
+                let width = window.layout().reading_area.expect("it has a text").right().into();
+                let lines = shown.lines().map(|it| it.chars().take(width).collect::<String>());
+                for (kind, is_true) in lines.filter_map(|it| judge(window.view(), &it)) {
                     assert!(is_true, "{kind}, after {done:?}\n{shown}");
                     *counts.entry(kind).or_default() += 1;
                 }

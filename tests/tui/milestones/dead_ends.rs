@@ -1,11 +1,10 @@
 //! Where `n` has nowhere to go, the window says what goes on all the same, and offers only keys that do something.
 
-use super::{act_at_random, captions, random_window};
+use super::{act_at_random, captions, pick, random_window};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
-use crate::tui::subject::random::pick;
 use granary::cluster::{ClusterView, EventBuffer, NodeView, Step};
 use granary::rng::{Purpose, SeededRng};
 use std::collections::{BTreeMap, BTreeSet};

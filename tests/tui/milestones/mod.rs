@@ -12,7 +12,6 @@ mod rest;
 mod stories;
 
 use crate::support::window::TestWindow;
-use crate::tui::subject::random::pick;
 use granary::play::parse_play;
 use granary::rng::SeededRng;
 use granary::session::OpenPlay;
@@ -66,7 +65,7 @@ fn bold_sentence(window: &mut TestWindow) -> Option<String> {
     let caption = caption(window);
     let frame = window.frame();
     let mut bold_text = String::new();
-    // The headline is bold too.
+    // The top line has bold text too.
     for cell in &frame.content[frame.area.width.into()..] {
         bold_text.push_str(if cell.modifier.contains(Modifier::BOLD) {
             cell.symbol()
@@ -110,4 +109,8 @@ pub(super) fn act_at_random(
         window.app.simulation.run_until_idle();
     }
     action
+}
+
+fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
+    choices[usize::try_from(rng.range(1..=choices.len() as u64)).expect("it is small") - 1]
 }

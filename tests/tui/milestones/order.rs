@@ -3,6 +3,9 @@
 use super::{bold_sentence, caption, captions};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
+use granary::ids::{Index, NodeId};
+use granary::tui::toolkit::picture::Compared;
+use granary::tui::toolkit::picture::placed::{Form, Highlight};
 
 #[track_caller]
 fn assert_in_order(text: &str, phrases: &[&str]) {
@@ -95,24 +98,25 @@ const SLOW_REPAIR: &str = "cluster 3; set delay 2; set pipeline off; set backtra
     tick 9; elect s3; tick 9; heal";
 
 #[test]
-fn a_pending_check_is_before_next_index_or_says_why_not() {
+fn a_pending_check_is_marked_at_its_index_beside_the_true_next_index() {
     let mut checks = 0;
     for key in ["s", "e", "n"] {
         let mut window = TestWindow::playing(SLOW_REPAIR);
         window.line("until s3 role=leader").keys("Esc");
         window.app.simulation.open_at(granary::session::At::End);
         window.app.simulation.finish_opening().expect("it holds");
-        window.keys("V v v");
+        window.keys("V");
         for _ in 0..60 {
-            let shown = window.keys(key).shown();
-            let Some(line) = shown.lines().find(|it| it.contains("yet to check this")) else {
-                continue;
-            };
-            let column = line.chars().position(|it| it == '?').expect("it has a sign");
-            let leader = window.view().node(window.leader()).expect("it exists");
-            let before_next = leader.next_index(granary::ids::NodeId(1)).prev();
-            let (heading, _) = window.position_of(&format!("#{before_next} "));
-            assert!(usize::from(heading) == column || line.contains("nextIndex"), "{shown}");
+            let compared = window.keys(key).picture().comparison.map(|it| it.compared);
+            let Some(Compared::Append { checks: shown_checks, .. }) = compared else { continue };
+            let mut pending = shown_checks.iter().filter(|check| check.result.is_none());
+            let Some(check) = pending.find(|check| check.follower == NodeId(1)) else { continue };
+            let marked = window.entries_of(3).into_iter().find(|it| it.highlight.is_some());
+            let marked = marked.map(|entry| *entry.indexes.end());
+            assert_eq!(marked, Some(check.prev.index), "{}", window.shown());
+            let leader = window.view().node(NodeId(3)).expect("it exists");
+            let next_index = format!("nextIndex for s1 is {}", leader.next_index(NodeId(1)));
+            window.sees_remark(3, &next_index);
             checks += 1;
         }
     }
@@ -125,8 +129,11 @@ fn the_compared_end_of_a_snapshot_is_marked_as_committed() {
         elect s3; tick 9; heal";
     let mut window = after(3, line);
     window.keys("V").press_until("n", |it| caption(it).contains("s1 rejects"));
-    let shown = window.shown();
-    assert!(shown.lines().any(|it| it.contains("s3 ★  ▏snapshot") && it.contains("2✓")), "{shown}");
+    let snapshot = window.entries_of(3).remove(0);
+    assert_eq!(
+        (&*snapshot.text, *snapshot.indexes.end(), snapshot.form, snapshot.highlight),
+        ("snapshot", Index(3), Form::BarStart, Some(Highlight::Subject))
+    );
 }
 
 #[test]

@@ -40,14 +40,14 @@ fn no_leader_seems_to_delete_its_own_entries() {
 }
 
 #[test]
-fn the_deletions_of_one_milestone_are_not_called_earlier() {
+fn the_deletions_of_one_milestone_are_shown_together() {
     let mut window = after(5, BEFORE_REPAIR).sized(120, 30);
-    window.press_until("n", |it| it.shown().contains("s2 deleted"));
-    window.misses("this earlier").misses("deleted earlier");
+    window.press_until("n", |it| caption(it).contains("s2 delete"));
+    window.sees_remark(1, "deleted exam=monday").sees_remark(2, "deleted exam=monday");
 }
 
 #[test]
-fn the_repair_scene_ends_if_its_follower_crashes() {
+fn a_repair_is_no_longer_shown_if_its_follower_crashes() {
     let mut window =
         after(5, "elect s1; tick 5; crash s2; submit a=1; tick 9; elect s3; tick 5; restart s2");
     window.keys("V n").sees("nextIndex for s2");
@@ -68,13 +68,6 @@ fn a_note_follows_its_caption_and_does_not_change_the_logs_of_the_replay() {
         window.sees("z=3").sees("room=Hall7");
         window.keys("N N N").sees("becomes leader").sees("Who wins?").misses("higher term");
     }
-}
-
-#[test]
-fn the_strip_keeps_its_heading_if_a_key_is_hidden() {
-    let line = "elect s3; settle; submit room=B12; settle; split 23|145; submit s3 exam=monday; elect s4; settle; \
-        submit s4 exam=friday; settle";
-    after(5, line).sized(80, 21).keys("V").sees("store (+1");
 }
 
 #[test]

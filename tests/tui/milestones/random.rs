@@ -1,9 +1,8 @@
 //! In random runs, live `n`, `N` and the replay stop at the same steps, with the same captions.
 
-use super::{act_at_random, caption, random_window, replay_of};
+use super::{act_at_random, caption, pick, random_window, replay_of};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::tui::subject::random::pick;
 use granary::cluster::event::{EventId, Fact, Loss};
 use granary::node::Event;
 use granary::rng::{Purpose, SeededRng};
@@ -40,12 +39,11 @@ const ACTIONS: [&str; 16] = [
     "load 5",
 ];
 
-/// The last event before a stop, its caption, and whether the picture has the rows of all servers.
-type Stop = (EventId, String, bool);
+/// The last event before a stop, and its caption.
+type Stop = (EventId, String);
 
 fn stop(window: &mut TestWindow) -> Stop {
-    let has_all_rows = window.shown().contains(" role ");
-    (window.view().last_event(), caption(window), has_all_rows)
+    (window.view().last_event(), caption(window))
 }
 
 /// Gives a demonstration with `n` and random actions, and returns all that it showed.
@@ -99,8 +97,8 @@ fn check_nothing_is_skipped(
             _ => continue,
         };
         let server = server.expect("it is about a server").to_string();
-        let (_, caption, _) =
-            stops.iter().find(|(last, ..)| *last >= event.id).expect("a stop follows");
+        let (_, caption) =
+            stops.iter().find(|(last, _)| *last >= event.id).expect("a stop follows");
         assert!(
             caption.split(" / ").any(|it| it.contains(words) && it.contains(&server)),
             "{event:?} is not in: {caption}"
@@ -120,7 +118,7 @@ fn a_recording_shows_what_was_shown_live() {
         for expected in &stops {
             assert_eq!(&stop(replay.keys("n")), expected, "seed {seed}, in the replay");
         }
-        let (last, ..) = stops[stops.len() - 1];
+        let (last, _) = stops[stops.len() - 1];
         window.press_until("N", |it| it.view().last_event() < last);
         for expected in stops.iter().rev().skip(1) {
             assert_eq!(&stop(&mut window), expected, "seed {seed}, going back");

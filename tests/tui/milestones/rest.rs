@@ -170,7 +170,12 @@ fn n_alone_leads_to_rest_after_each_kind_of_action() {
             let last = told.last().expect("something happens");
             assert!(last.contains("have committed"), "{servers}, {line}: {told:#?}");
             assert!(is_at_rest(window.view()), "{servers}, {line}");
-            assert_eq!(window.status_line().contains(NOTHING_MORE), line != "isolate leader");
+            let status = window.status_line();
+            // The last reply of a repair is no milestone.
+            let awaits_reply = ["restart all", "heal"].contains(&line)
+                && status.contains("reply is still in flight");
+            let is_over = status.contains(NOTHING_MORE) || awaits_reply;
+            assert_eq!(is_over, line != "isolate leader", "{servers}, {line}: {status}");
         }
     }
 }

@@ -4,6 +4,7 @@ use super::{BEFORE_REPAIR, caption, captions, replay_of};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::{Index, Term};
+use granary::tui::toolkit::picture::placed::Mark;
 
 #[track_caller]
 fn assert_tells(captions: &[String], expected: &[&str]) {
@@ -33,7 +34,7 @@ fn a_repair_that_has_flashed_by_can_be_seen_again() {
     window.keys("space").pass_ticks(40);
     window.sees("[N] review the repair").keys("V");
     window.press_until("PgUp", |it| it.shown().contains("s1 and s2 delete exam=monday"));
-    window.sees("nextIndex").sees("never committed");
+    window.sees_remark(1, "deleted").sees("never committed");
     window.keys("PgUp").sees("reject").sees("nextIndex for s1");
     window.keys("2").sees("nextIndex for s2");
     assert!(!window.app.ui.clock.is_running());
@@ -105,16 +106,20 @@ fn a_conflict_is_shown_before_it_is_replaced() {
         let has_old_entry = |it: &TestWindow| {
             it.view().nodes().take(2).all(|node| node.log().term_at(Index(3)) == Some(Term(1)))
         };
-        let mut last = String::new();
+        let (mut last, mut mark) = (String::new(), None);
         window.keys("V").press_until("n", |it| {
             if has_old_entry(it) {
                 last = format!("{}\n{}", caption(it), it.shown());
+                mark = it.entries_of(1).pop().and_then(|entry| entry.mark);
             }
             !has_old_entry(it)
         });
         assert!(last.contains("sends an append with #3-4 to s1 and s2"), "{wait}: {last}");
         assert!(last.contains("would have to delete a=2 (#3, term 1)"), "{wait}: {last}");
-        assert!(last.contains("nextIndex for s1") && last.contains("!1"), "{wait}: {last}");
+        assert!(
+            last.contains("nextIndex for s1") && mark == Some(Mark::Conflict),
+            "{wait}: {last}"
+        );
     }
 }
 

@@ -1,32 +1,37 @@
 //! Messages have names, and a frame has one focus.
 
+use super::{count_on_wires, message_labels, remarks};
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::plain_layout;
 use crate::support::window::scenarios::{CONFLICT, after, pipelined_after};
-use granary::tui::state::Pane;
-use granary::tui::state::layout::ReadingSpace;
 
-#[test]
-fn a_chip_has_a_word_where_there_is_room() {
-    let count = |line, chip| after(5, line).sized(120, 40).shown().matches(chip).count();
-    assert_eq!(count("elect s1", "vote?"), 4);
-    assert_eq!(count("hold s1->*; elect s1", "‖vote?"), 4);
-    assert_eq!(count("elect s1; tick", "yes"), 4);
-    assert_eq!(count("tick 31; submit set x 5", "#2 x=5"), 4);
+/// The number of messages that are drawn as bare arrowheads.
+fn bare_count(window: &mut TestWindow) -> usize {
+    message_labels(window.rows()).iter().filter(|label| label.area.width == 1).count()
 }
 
 #[test]
-fn a_heartbeat_that_will_be_rejected_is_a_chip_except_at_a_question() {
+fn a_notable_message_has_a_word() {
+    for (width, height) in [(80, 24), (120, 40)] {
+        let count = |line, word| count_on_wires(&mut after(5, line).sized(width, height), word);
+        assert_eq!(count("elect s1", "vote?"), 4);
+        assert_eq!(count("hold s1->*; elect s1", "vote?"), 4);
+        assert_eq!(count("elect s1; tick", "yes"), 4);
+        assert_eq!(count("tick 31; submit set x 5", "#2"), 4);
+    }
+}
+
+#[test]
+fn a_heartbeat_that_will_be_rejected_has_a_label_except_at_a_question() {
     let line = format!("{CONFLICT}; flush; heal; heartbeat leader");
-    assert_eq!(pipelined_after(5, &line).sized(120, 40).shown().matches("after #3?").count(), 2);
-    assert_eq!(pipelined_after(5, &line).sees("4 in flight").shown().matches("#3?").count(), 2);
+    for (width, height) in [(80, 24), (120, 40)] {
+        let mut window = pipelined_after(5, &line).sized(width, height);
+        let count = message_labels(window.rows()).len();
+        let counts = (count, bare_count(&mut window));
+        assert_eq!(counts, (4, 2), "\n{}", window.shown());
+    }
     let play = format!("{line}\nask \"And now?\" | *\"a\" | \"b\" \"No.\"\nanswer \"a\"");
-    TestWindow::playing(&play)
-        .keys("PgDn")
-        .sees("And now?")
-        .sees("4 heartbeats")
-        .sees("•")
-        .misses("#3?");
+    let mut window = TestWindow::playing(&play).sized(120, 40);
+    assert_eq!(bare_count(window.keys("PgDn").sees("And now?")), 4, "\n{}", window.shown());
 }
 
 #[test]
@@ -54,7 +59,7 @@ fn a_heartbeat_to_a_crashed_server_is_routine() {
         pipelined_after(5, "crash s5; elect s1; settle; heartbeat s1"),
         after(5, "elect s1; settle; crash s5; heartbeat s1"),
     ] {
-        assert_eq!(window.misses("#1?").shown().matches('•').count(), 4);
+        assert_eq!(bare_count(&mut window), 4, "\n{}", window.shown());
     }
 }
 
@@ -68,9 +73,10 @@ fn a_deletion_names_the_writes() {
     let mut window = after(5, &format!("{CONFLICT}; heal; tick 9"));
     window
         .sees("s2 enters term 2, steps down as leader, deletes x=5 (#2, term 1), appends s3's #2-3")
-        .sees("not 2, and was never committed");
+        .sees_remark(2, "deleted x=5 (#2): term 1, not 2")
+        .sees("The old #2 was never committed");
     window
-        .sized(80, 27)
+        .sized(80, 30)
         .sees("s1 enters term 2, deletes x=5 (#2, term 1), appends s3's #2-3")
         .sees("not 2, and was never committed");
 }
@@ -110,48 +116,13 @@ fn a_deletion_does_not_name_a_write_that_the_server_never_had() {
 }
 
 #[test]
-fn the_leader_is_the_largest_shape_in_network() {
-    for (width, height) in [(60, 20), (80, 24), (120, 40), (190, 50)] {
-        let mut window = after(5, "elect s1; settle").sized(width, height);
-        let network = window.layout().inner(Pane::Network);
-        let frame = window.frame();
-        let cells = || network.positions().map(|position| &frame[position]);
-        let filled_like = |symbol| {
-            let fill = cells().find(|cell| cell.symbol() == symbol).expect("a card").bg;
-            cells().filter(|cell| cell.bg == fill).count()
-        };
-        let follower = filled_like("●") / 4;
-        assert!(2 * filled_like("★") > 3 * follower, "{width}x{height}");
-    }
-}
-
-#[test]
-fn second_lines_and_the_store_never_leave_less_network_than_at_80x24() {
-    for servers in 1..=9 {
-        let network = |width, height| {
-            plain_layout((width, height), servers, ReadingSpace::Nothing).inner(Pane::Network)
-        };
-        // Five servers have 13 lines there, and fewer servers need no more.
-        let least = network(80, 24);
-        for (width, height) in (80..200).flat_map(|width| (24..60).map(move |it| (width, it))) {
-            let own = network(width, height);
-            assert!(
-                own.width >= least.width && own.height >= least.height.min(13),
-                "{servers} at {width}x{height}"
-            );
-        }
-    }
-}
-
-#[test]
-fn a_tag_is_a_brace_and_a_sentence_about_all_named_servers() {
-    let tagged = |phrase: &str| {
+fn a_phrase_about_several_servers_is_a_remark_that_names_them_all() {
+    for phrase in ["s2 and s3 refused", "s2 and s3, #1 is a no-op", "s2 and s3 have it"] {
         let mut window = TestWindow::playing(&format!("elect s1; settle; note \"[{phrase}]\""));
-        window.keys("PgDn").row("s2")
-    };
-    assert!(tagged("s2 and s3 refused").contains("┐ s2 and s3 refused"));
-    assert!(tagged("s2 and s3, #1 is a no-op").contains("┐ their #1 is a no-op"));
-    assert!(tagged("s2 and s3 have it").contains("┐ s2 and s3 have it"));
+        let remark = remarks(window.keys("PgDn"), 2);
+        let words = phrase.trim_start_matches("s2 and s3").trim_start_matches(',');
+        assert!(remark.contains("s3") && remark.contains(words), "{}", window.shown());
+    }
 }
 
 #[test]

@@ -1,39 +1,29 @@
-//! A leader's card shows its lease running down.
+//! A leader's row shows its lease running down.
 
+use super::{remarks, timer_line};
 use crate::support::look::is_marked;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
+use granary::tui::toolkit::picture::placed::Part;
 
 const LEASE: &str = "set lease on; elect s1; settle; submit x=1; settle; heartbeat s1; flush";
 
-/// The filled half columns of the lease's bar, and the number after it, if there is room for one.
-fn bar(window: &mut TestWindow) -> (usize, Option<u64>) {
-    let shown = window.shown();
-    let rest = shown.split("lease").map(str::trim_start).find(|rest| rest.starts_with(['━', '╸']));
-    let rest = rest.unwrap_or_else(|| panic!("no lease bar in\n{shown}"));
-    let (bar, rest) = rest.split_at(rest.find(|it| !"━╸─".contains(it)).expect("the bar ends"));
-    let number = rest
-        .strip_prefix(' ')
-        .and_then(|rest| rest.get(..rest.find('\n')?)?.split_whitespace().next()?.parse().ok());
-    (2 * bar.matches('━').count() + bar.matches('╸').count(), number)
+/// The ticks in the place of s1's timer.
+fn ticks_left(window: &mut TestWindow) -> Option<u64> {
+    window.text_of(Part::Timer(NodeId(1))).parse().ok()
 }
 
 #[test]
-fn the_bar_reaches_its_end_when_reads_stop_being_answered_at_once() {
+fn the_timer_reaches_its_end_when_reads_stop_being_answered_at_once() {
     for (width, height) in [(80, 24), (120, 30), (200, 50)] {
         for (rate, ticks) in [("1", 8), ("0.5", 16), ("2", 4)] {
             let mut window = after(3, LEASE).sized(width, height);
             window.line(&format!("timeout s2 s3 99; isolate s1; clock s1 {rate}"));
             let mut lengths = Vec::new();
             for left in (1..=ticks).rev() {
-                let (length, number) = bar(&mut window);
-                assert!(
-                    number == Some(left) || (width, number) == (80, None),
-                    "{}",
-                    window.shown()
-                );
-                lengths.push(length);
+                assert_eq!(ticks_left(&mut window), Some(left), "\n{}", window.shown());
+                lengths.push(timer_line(&mut window, 1).0);
                 window.line("read s1 x").sees("value 1 by lease").pass_ticks(1);
             }
             assert!(
@@ -45,13 +35,11 @@ fn the_bar_reaches_its_end_when_reads_stop_being_answered_at_once() {
 }
 
 #[test]
-fn without_leases_no_card_mentions_one() {
-    after(3, LEASE)
-        .line("set lease off")
-        .keys("s s s s")
-        .misses("no lease")
-        .misses("lease━")
-        .misses("lease ━");
+fn without_leases_the_row_of_the_leader_has_none() {
+    let mut window = after(3, LEASE);
+    assert!(ticks_left(window.sees_remark(1, "holds a lease")).is_some());
+    window.line("set lease off").keys("s s s s");
+    assert_eq!((ticks_left(&mut window), remarks(&mut window, 1)), (None, String::new()));
 }
 
 #[test]
@@ -93,7 +81,7 @@ fn n_goes_on_until_the_leader_has_its_first_lease() {
     for servers in [1, 3, 5] {
         let mut window = after(servers, "elect s1; settle; submit x=1; settle");
         window.line("set lease on").sees("no lease").keys("n").misses("no lease");
-        assert!(bar(&mut window).0 > 0);
+        assert!(ticks_left(&mut window) > Some(0));
         window.keys("n").sees("Nothing more happens");
     }
 }

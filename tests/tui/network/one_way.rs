@@ -1,14 +1,14 @@
-//! Faults of one direction of a link: how the panes describe them, and how Network draws them.
+//! Faults of one direction of a link: how the panes describe them, and how the wires and the ring draw them.
 
+use super::{remarks, ring, top_line};
 use crate::support::effort::short_or_long;
-use crate::support::look::MARK;
 use crate::support::window::TestWindow;
-use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::after;
 use granary::cluster::{ClusterView, Setup};
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::tui::toolkit::theme::{Palette, Theme};
+use granary::tui::toolkit::picture::placed::{Part, Placed};
+use granary::tui::toolkit::theme::UNICODE;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use std::collections::BTreeSet;
@@ -17,8 +17,9 @@ fn led_by_s1(fault: &str) -> TestWindow {
     after(5, &format!("elect s1; settle; {fault}")).sized(120, 30)
 }
 
-fn count_in_network(window: &mut TestWindow, sign: char) -> usize {
-    network_lines(window).concat().matches(sign).count()
+fn fault_marks(placed: Placed) -> Vec<String> {
+    let marks = placed.labels.into_iter().filter(|label| matches!(label.part, Part::Fault(_)));
+    marks.map(|label| label.text).collect()
 }
 
 #[test]
@@ -26,7 +27,11 @@ fn a_leader_whose_entries_arrive_is_not_said_to_reach_no_server() {
     for fault in ["lose *->s1", "cut s2->s1; cut s3->s1; cut s4->s1; cut s5->s1"] {
         let mut window = led_by_s1(&format!("{fault}; submit s1 set a b; tick 3"));
         assert!(window.view().nodes().all(|node| node.log().last_index().0 == 2));
-        window.sees("☆ s1 hears 1 of 5").sees("New messages to s1 are lost.").misses("reaches");
+        window
+            .sees_remark(1, "hears no majority")
+            .sees("hears 1 of 5")
+            .sees("New messages to s1 are lost.")
+            .misses("reaches");
         for keys in ["V", "V 1 Enter", "Esc w"] {
             window.keys(keys).sees("hears").misses("reach");
         }
@@ -36,7 +41,11 @@ fn a_leader_whose_entries_arrive_is_not_said_to_reach_no_server() {
 #[test]
 fn a_leader_whose_messages_are_lost_reaches_no_server() {
     let mut window = led_by_s1("lose s1->*");
-    window.sees("☆ s1 minority, 1 of 5").sees("New messages from s1 are lost.").misses("hears");
+    window
+        .sees_remark(1, "reaches no majority")
+        .sees("reaches 1 of 5")
+        .sees("New messages from s1 are lost.")
+        .misses("hears");
 }
 
 #[test]
@@ -45,7 +54,8 @@ fn a_link_is_broken_if_it_loses_every_kind_of_message_that_is_in_use() {
     let losses: Vec<_> = kinds.split(' ').map(|kind| format!("lose s1->* {kind}")).collect();
     let mut window = led_by_s1(&losses.join("; "));
     window
-        .sees("☆ s1 minority, 1 of 5")
+        .sees_remark(1, "reaches no majority")
+        .sees("New messages from s1 are lost.")
         .line("set followerreads on")
         .misses("New messages from s1 are lost.");
 }
@@ -53,19 +63,19 @@ fn a_link_is_broken_if_it_loses_every_kind_of_message_that_is_in_use() {
 #[test]
 fn a_count_that_is_true_of_neither_direction_says_both_ways() {
     let mut window = led_by_s1("lose s1->s2; lose s1->s3; lose s4->s1");
-    window.sees("☆ s1 reaches 2 of 5 both ways").sees("s5 reaches 5 of 5");
+    window.sees("reaches 2 of 5 both ways");
 }
 
 #[test]
-fn a_leaders_role_is_labelled_in_the_direction_of_the_fault() {
+fn a_leaders_remark_has_the_direction_of_the_fault() {
     for (fault, label) in [
-        ("lose s1->*", "☆ minority"),
-        ("lose *->s1", "☆ hears 1 of 5"),
-        ("cut s2->s1; cut s3->s1; cut s4->s1", "☆ hears 2 of 5"),
-        ("cut s1->s2; cut s1->s3; cut s4->s1", "☆ 2-way 2 of 5"),
+        ("lose s1->*", "reaches no majority"),
+        ("lose *->s1", "hears no majority"),
+        ("cut s2->s1; cut s3->s1; cut s4->s1", "hears no majority"),
+        ("cut s1->s2; cut s1->s3; cut s4->s1", "is cut off from a majority"),
     ] {
         let mut window = led_by_s1(fault).sized(80, 24);
-        window.sees(label);
+        window.sees_remark(1, label);
         // The editor needs more lines to show its table below the cuts.
         let mut window = window.sized(80, 40);
         window.keys("I").sees(label);
@@ -80,7 +90,7 @@ fn a_leaders_role_is_labelled_in_the_direction_of_the_fault() {
 fn a_leader_whose_entries_reach_a_majority_is_not_called_a_minority() {
     for (width, height) in [(80, 24), (100, 30), (120, 30)] {
         let mut window = led_by_s1("lose *->s1; submit s1 a=b; tick 3").sized(width, height);
-        window.sees("on a majority").misses("minority").misses("no majority");
+        window.sees("on a majority").misses("minority").misses("reaches no majority");
     }
     led_by_s1("split 12|345").sized(80, 24).sees("minority");
 }
@@ -101,44 +111,47 @@ fn the_editor_says_that_its_elections_ignore_lost_and_held_messages() {
 
 #[test]
 fn a_fault_of_one_kind_of_message_is_named() {
-    for (fault, width, heading) in [
-        ("lose *->s1 append-reply", 200, "lose *->s1 append-reply"),
-        ("hold s1->s2 append", 200, "hold s1->s2 append"),
-        ("cut s2->s3; hold s1->* vote", 200, "cut s2->s3, hold s1->* vote"),
-        ("cut s1->s2; lose s1->s2 append", 200, "cut s1->s2"),
-        ("lose *->s1 append-reply", 80, "loses some"),
-        ("hold *->s1 append-reply", 80, "holds some"),
+    for (fault, width, notice) in [
+        ("lose *->s1 append-reply", 80, "lose *->s1 append-reply"),
+        ("hold s1->s2 append", 80, "hold s1->s2 append"),
+        ("cut s2->s3; hold s1->* vote", 80, "hold s1->* vote  cut s2->s3"),
+        ("cut s1->s2; lose s1->s2 append", 80, "0   cut s1->s2"),
+        ("lose *->s1 append-reply", 40, "loses some"),
+        ("hold *->s1 append-reply", 40, "holds some"),
     ] {
         let mut window = led_by_s1(fault).sized(width, 30);
-        window.sees(&format!("─ {heading} ─"));
-        window.line("heal; keep; release").misses(&format!("─ {heading} ─"));
+        assert!(top_line(&mut window).contains(notice), "{}", window.shown());
+        assert!(!top_line(window.line("heal; keep; release")).contains(notice));
     }
 }
 
 #[test]
 fn every_faulty_direction_is_drawn_and_named() {
-    for (fault, heading, sign, count) in [
-        ("lose *->s1", "lose *->s1", '╳', 4),
-        ("lose s1->*", "lose s1->*", '╳', 4),
-        ("lose s2->s4", "lose s2->s4", '╳', 1),
-        ("cut s2->s4", "cut s2->s4", '╳', 1),
-        ("hold *->s1", "hold *->s1", '‖', 4),
-        ("hold s1->s3", "hold s1->s3", '‖', 1),
-        ("cut s1->s2; lose s3->s4", "2 faults", '╳', 2),
+    let (lost, held, [leaves, arrives]) = (UNICODE.lost, UNICODE.held, UNICODE.arrowheads);
+    // The wires show only the links of the leader, and the ring shows all.
+    for (fault, notice, mark, on_wires, on_ring) in [
+        ("lose *->s1", "4 faulty links", [leaves, lost], 4, 4),
+        ("lose s1->*", "4 faulty links", [lost, arrives], 4, 4),
+        ("lose s2->s4", "lose s2->s4", [lost, arrives], 0, 1),
+        ("cut s2->s4", "cut s2->s4", [lost, arrives], 0, 1),
+        ("hold *->s1", "4 faulty links", [leaves, held], 4, 4),
+        ("hold s1->s3", "hold s1->s3", [held, arrives], 1, 1),
+        ("cut s1->s2; lose s3->s4", "cut s1->s2, lose s3->s4", [lost, arrives], 1, 2),
     ] {
         let mut window = led_by_s1(fault).sized(200, 50);
-        window.sees(&format!("─ {heading} ─"));
-        assert_eq!(count_in_network(&mut window, sign), count, "{}", window.shown());
-        window.line("heal; keep; release").misses(heading);
-        assert_eq!(count_in_network(&mut window, sign), 0);
+        assert!(top_line(&mut window).contains(notice), "{}", window.shown());
+        assert_eq!(fault_marks(window.rows()), vec![String::from_iter(mark); on_wires], "{fault}");
+        assert_eq!(fault_marks(ring(&mut window)).len(), on_ring, "{}", window.shown());
+        assert!(!top_line(window.line("heal; keep; release")).contains(notice));
+        assert_eq!([window.rows(), ring(&mut window)].map(|it| fault_marks(it).len()), [0, 0]);
     }
 }
 
 #[test]
 fn a_link_that_loses_every_kind_of_message_is_broken() {
-    led_by_s1("set loss 100").sees("NO QUORUM").misses("5 of 5");
+    led_by_s1("set loss 100").sees("NO QUORUM").assert_status(1, "LEADER 1 cut off");
     let kinds = granary::transport::MessageKind::ALL.map(|(_, word)| format!("lose *->s1 {word}"));
-    led_by_s1(&kinds.join("; ")).sees("☆ s1 hears 1 of 5");
+    led_by_s1(&kinds.join("; ")).sees_remark(1, "hears no majority");
 }
 
 #[test]
@@ -200,7 +213,7 @@ impl Links {
 /// Checks every `sN reaches N of N` and `sN hears N of N` in a text. Returns how many describe a one-way fault.
 fn check_counts(text: &str, links: &Links, view: ClusterView<'_>) -> usize {
     let text = text.replace(" acts as leader, and ", " ").replace("reaches only", "reaches");
-    let text = text.replace(" minority, ", " reaches ");
+    let text = text.replace(" acts as leader of a minority, ", " reaches ");
     let words: Vec<_> = text.split(|it: char| !it.is_alphanumeric()).collect();
     let mut one_way_count = 0;
     for (start, phrase) in words.windows(5).enumerate() {
@@ -224,33 +237,35 @@ fn check_counts(text: &str, links: &Links, view: ClusterView<'_>) -> usize {
     one_way_count
 }
 
-/// Checks the count in every role with a hollow star, such as `s1 ☆ hears 1 of 5`. Returns how many describe a one-way
-/// fault.
-fn check_roles(frame: &str, links: &Links, view: ClusterView<'_>) -> usize {
-    let mut one_way_count = 0;
-    for line in frame.lines() {
-        let words: Vec<_> = line.trim_start_matches(MARK).split_whitespace().collect();
-        if let [server, "☆", "minority", ..] = words[..] {
-            let id = server[1..].parse().expect("a server has a number");
-            let voters = view.node(NodeId(id)).expect("it exists").members().voters;
+/// Checks every remark that a leader reaches or hears no majority. Returns how many say the latter.
+fn check_remarks(window: &mut TestWindow, links: &Links) -> usize {
+    let mut unheard_count = 0;
+    for id in 1..=window.view().node_count() as u64 {
+        let remarks = remarks(window, id);
+        let view = window.view();
+        let voters = view.node(NodeId(id)).expect("it exists").members().voters;
+        let is_majority = |passes: &dyn Fn(u64) -> bool| {
             let running = view.nodes().filter(|node| node.is_up() && voters.contains(node.id()));
-            let reached = running.filter(|node| links.passes(id, node.id().0));
-            assert!(2 * reached.count() <= voters.len(), "{server} reaches a majority:\n{frame}");
-        }
-        let [server, "☆", word, count, "of", total, ..] = words[..] else { continue };
-        let claim = match word {
-            "2-way" => format!("{server} reaches {count} of {total} both ways"),
-            _ => format!("{server} {word} {count} of {total}"),
+            2 * running.filter(|node| passes(node.id().0)).count() > voters.len()
         };
-        one_way_count += check_counts(&claim, links, view);
+        let (reaches, hears) = (|other| links.passes(id, other), |other| links.passes(other, id));
+        let is_false = [
+            ("reaches no majority", is_majority(&reaches)),
+            ("hears no majority", is_majority(&hears)),
+            ("cut off from a majority", is_majority(&|other| reaches(other) && hears(other))),
+        ]
+        .into_iter()
+        .any(|(words, has_majority)| has_majority && remarks.contains(words));
+        assert!(!is_false, "s{id} has a majority:\n{}", window.shown());
+        unheard_count += usize::from(remarks.contains("hears no majority"));
     }
-    one_way_count
+    unheard_count
 }
 
 #[test]
-fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
+fn random_one_way_faults_are_described_in_their_direction_and_named() {
     let mut one_way_count = 0;
-    let mut one_way_role_count = 0;
+    let mut unheard_count = 0;
     for seed in 0..short_or_long(8, 60) {
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let size = rng.random_range(2..=7);
@@ -268,32 +283,21 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
             if !window.app.simulation.violations().is_empty() {
                 break;
             }
-            let is_broken = !links.cut.is_empty() || !links.lost.is_empty();
-            let shown = window.shown();
-            // A wall has crosses only without colours.
-            let colourless = Theme::new(Palette::Never, false);
-            let theme = std::mem::replace(&mut window.app.preferences.theme, colourless);
-            assert_eq!(count_in_network(&mut window, '╳') > 0, is_broken, "{shown}");
-            window.app.preferences.theme = theme;
-            if !is_broken && !links.held.is_empty() {
-                assert!(count_in_network(&mut window, '‖') > 0, "{shown}");
-            }
-            one_way_role_count += check_roles(&shown, &links, window.view());
-            let editor = window.keys("I").shown();
-            one_way_role_count += check_roles(&editor, &links, window.view());
-            window.keys("Esc");
+            let is_faulty = [&links.cut, &links.lost, &links.held].iter().any(|it| !it.is_empty());
+            let top = top_line(&mut window);
+            let words = ["split ", "cut ", "lose ", "hold ", "faulty link"];
+            assert_eq!(words.iter().any(|it| top.contains(it)), is_faulty, "{}", window.shown());
+            unheard_count += check_remarks(&mut window, &links);
             let select = window.view().leader().map_or(1, |leader| leader.0).to_string();
             for (open, close) in [(&*select, ""), ("w", "Esc"), ("V", "V")] {
-                let shown = window.keys(open).shown();
-                let top_line = shown.lines().next().unwrap_or_default();
-                let text = format!("{top_line}\n{}", window.reading_column());
+                let text = window.keys(open).reading_column();
                 one_way_count += check_counts(&text, &links, window.view());
                 window.keys(close);
             }
         }
     }
     assert!(one_way_count >= 10, "{one_way_count}");
-    assert!(one_way_role_count >= 2, "{one_way_role_count}");
+    assert!(unheard_count >= 1, "{unheard_count}");
 }
 
 #[test]

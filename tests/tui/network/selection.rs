@@ -1,11 +1,9 @@
-//! Keys stay on the selected message or server, and the pane shows which that is.
+//! Keys stay on the selected message or server, and the window shows which that is.
 
-use crate::support::look::MARK;
 use crate::support::window::TestWindow;
-use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
+use granary::ids::NodeId;
 use granary::tui::toolkit::input::{Input, Key};
-use granary::tui::toolkit::theme::{Palette, Theme};
 
 #[test]
 fn esc_leaves_the_list_of_messages() {
@@ -30,7 +28,7 @@ fn esc_leaves_the_list_before_it_closes_a_page() {
 fn the_cursor_stays_on_its_message_when_the_list_is_reordered() {
     for servers in [4, 5, 9] {
         for keys in ["> > > s s b u U", "o o", "D > D", "e E", "> e e"] {
-            let mut window = after(servers, "elect s1");
+            let mut window = after(servers, "elect s1").sized(120, 30);
             let selected = window.keys("Tab Down").selected_message();
             for key in keys.split(' ') {
                 assert_eq!(window.keys(key).selected_message(), selected, "{key} of {keys}");
@@ -75,21 +73,15 @@ fn the_list_shows_when_each_message_arrives() {
 }
 
 #[test]
-fn only_the_card_of_the_selected_server_is_marked() {
-    let themes = [(Palette::Dark, MARK), (Palette::Never, MARK), (Palette::Never, '>')];
+fn only_the_row_of_the_selected_server_is_marked() {
     for (width, height) in SIZES.into_iter().chain([(60, 20)]) {
-        for (servers, (palette, mark)) in (2..=9).flat_map(|it| themes.map(|theme| (it, theme))) {
+        for servers in 2..=9 {
             let mut window = after(servers, "elect s1; settle; crash s2").sized(width, height);
-            window.app.preferences.theme = Theme::new(palette, mark == '>');
-            for server in (1..=servers).map(|number| number.to_string()) {
-                let picture = network_lines(window.keys(&server)).join("\n");
-                // The mark is followed by the role's symbol and the name.
-                let name_after = |rest: &str| {
-                    let title: String = rest.chars().skip(1).take(3).collect();
-                    Some(title.trim_start().strip_prefix('s')?.get(..1)?.to_owned())
-                };
-                let marked: Vec<_> = picture.split(mark).skip(1).filter_map(name_after).collect();
-                assert_eq!(marked, [server], "\n{picture}");
+            for server in 1..=servers {
+                let rows = window.keys(&server.to_string()).rows();
+                let band = rows.band.expect("a server is selected");
+                let marked = rows.names().filter(|(_, name)| name.intersects(band));
+                assert_eq!(marked.map(|(id, _)| id).collect::<Vec<_>>(), [NodeId(server)]);
             }
         }
     }

@@ -495,7 +495,7 @@ fn it_calls_a_cut_off_leader_a_minority_or_stale_as_its_row_does() {
     window.sees("a=1 at s1  stuck: in a minority");
     window.line("elect s2; settle; isolate s2").sees("s1 is a stale leader, with only 1 of 7.");
     window.sees("a=1 at s1  stuck: s1 is stale");
-    assert!(window.row("s1  ☆").contains("stale"));
+    window.assert_status(1, "LEADER 1 stale");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! - [`placement`] has the properties of what is placed, at every size.
 //! - [`reader`] reads painted cells, and compares them with the cluster.
 //! - [`rules`] has an example for each choice that a property cannot judge.
-//! - [`golden`] has whole frames.
+//! - [`golden`] has whole frames of the window.
 //!
 //! Only the reader and the golden frames know the picture's signs.
 
@@ -79,6 +79,10 @@ fn for_each_moment(mut check: impl FnMut(&str, usize, &mut TestWindow)) {
         for _ in 0..SIZES.len() {
             visit(line, &mut window);
             window.keys("Tab Left");
+        }
+        // A step keeps the message that it has delivered.
+        for _ in 0..3 {
+            visit(line, window.keys("Esc e"));
         }
     }
     for seed in 0..short_or_long(4, 18) {

@@ -2,6 +2,7 @@
 
 use super::sketch::Sketch;
 use super::{SIZES, SPLIT, WRITTEN, after, for_each_moment};
+use crate::support::window::TestWindow;
 use crate::support::window::scenarios::chaos;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
@@ -131,7 +132,7 @@ fn the_messages_are_on_their_wires(picture: &Picture<'_>, rows: &Placed) -> Verd
         let shown = ends.into_iter().filter(|server| picture.row(*server).is_some());
         shown.map(|server| line_of(rows, server)).collect::<Vec<_>>()
     };
-    let chosen = picture.selection.and_then(|selection| selection.message);
+    let chosen = picture.subject;
     let is_narrow = rows.area.width < 60;
     for wire in &picture.network.wires {
         let lines = lines_of([wire.from, wire.to]);
@@ -170,17 +171,14 @@ fn the_sides_are_apart(picture: &Picture<'_>, rows: &Placed) -> Verdict {
     Ok(())
 }
 
-/// Every key is shown, or the table says that it leaves something out.
-fn the_store_admits_what_it_omits(sketch: &Sketch<'_>) -> Verdict {
-    let stores = &sketch.picture.stores;
-    let has_row = |row| label(&sketch.store, Part::Key(row)).is_some();
-    let is_whole = stores.groups.is_empty() || (0..stores.keys.len()).all(has_row);
-    let mut stores = sketch.picture.rows.iter().flat_map(|row| &row.store);
-    let says_empty = sketch.store.labels.iter().any(|label| label.text == "empty");
-    require(!says_empty || stores.all(|it| it.key_count == 0), || {
-        "the store is not empty".to_owned()
-    })?;
-    require(is_whole || sketch.omitted.is_some(), || "the store hides keys".to_owned())
+/// A remark that is not on its server's own line names that server, even on a line that several share.
+fn the_remarks_name_their_server(row: &Row<'_>, rows: &Placed) -> Verdict {
+    let y = line_of(rows, row.server);
+    let labels = rows.labels.iter().filter(|label| label.part == Part::Remark(row.server));
+    let text: String = labels.filter(|it| it.area.y != y).map(|it| it.text.as_str()).collect();
+    // A play may call a server `the leader`.
+    let is_clear = text.is_empty() || text.contains(&row.name) || row.tag.is_some();
+    require(is_clear, || format!("`{text}` has no subject"))
 }
 
 fn all_properties(sketch: &Sketch<'_>) -> Verdict {
@@ -188,13 +186,14 @@ fn all_properties(sketch: &Sketch<'_>) -> Verdict {
     sketch.parts().try_for_each(nothing_overlaps_or_leaves_its_area)?;
     [rows, &sketch.status].into_iter().try_for_each(no_text_is_cut)?;
     for row in &picture.rows {
-        let verdict = the_plate_is_complete(row, rows).and(the_log_is_true_and_complete(row, rows));
+        let verdict = the_plate_is_complete(row, rows)
+            .and(the_log_is_true_and_complete(row, rows))
+            .and(the_remarks_name_their_server(row, rows));
         verdict.map_err(|fault| format!("{}: {fault}", row.server))?;
     }
     the_columns_have_what_matters(picture, rows)?;
     the_messages_are_on_their_wires(picture, rows)?;
-    the_sides_are_apart(picture, rows)?;
-    the_store_admits_what_it_omits(sketch)
+    the_sides_are_apart(picture, rows)
 }
 
 #[test]
@@ -223,14 +222,13 @@ fn nothing_leaves_an_area_that_is_too_small_for_it() {
     let mut window = after(5, &[WRITTEN, "snapshot s3", SPLIT, "heal; tick 2"]);
     window.layout();
     let (view, theme) = (window.app.view(), Theme::default());
-    let picture = view.picture(Scope::for_rows(9));
+    let picture = view.picture(Scope::ROWS);
     for (width, height) in (0..45).flat_map(|width| (0..25).map(move |height| (width, height))) {
         let area = Rect::new(3, 2, width, height);
         let rows = view.place_rows(&picture, area);
         let parts = [
             fit::status_line(&picture, &rows, &theme, area),
             view.place_client_line(&picture, area),
-            view.place_store(&picture, area).0,
             view.place_ring(&picture, area).unwrap_or_default(),
             rows,
         ];
@@ -265,13 +263,69 @@ fn a_run_moves_no_plate_except_for_a_split_or_a_longer_term() {
 }
 
 #[test]
+fn too_many_rows_scroll_just_far_enough_to_show_the_selected_one() {
+    let mut window = after(9, &["elect s1; settle"]);
+    for selected in 1..=9_u64 {
+        window.keys(&selected.to_string()).layout();
+        let view = window.app.view();
+        let rows = view.place_rows(&view.window_picture(), Rect::new(0, 0, 80, 5));
+        let names: Vec<_> = rows.names().map(|(server, area)| (server.0, area.y)).collect();
+        let first = selected.max(4) - 3;
+        assert_eq!(names, (first..).zip(1..=4).collect::<Vec<_>>());
+        assert_eq!(rows.band.map(|band| band.y), Some(line_of(&rows, NodeId(selected))));
+    }
+}
+
+#[test]
+fn the_smallest_window_shows_whichever_server_is_selected() {
+    let mut window = after(9, &["elect s1; settle; partition s1 s8 s9"]).sized(40, 12);
+    for server in (1..=9).map(NodeId) {
+        let rows = window.keys(&server.0.to_string()).rows();
+        let names: Vec<_> = rows.names().map(|(server, _)| server).collect();
+        assert!(names.len() < 9 && names.contains(&server), "{}", window.shown());
+    }
+}
+
+#[test]
+fn rows_that_are_reserved_keep_the_others_in_place() {
+    let lines = |servers, rows_min, height| {
+        let mut window = after(servers, &["elect s1; settle"]);
+        let drawing = Drawing {
+            rows_min,
+            picture: &window.picture(),
+            theme: &Theme::default(),
+            command: &|_, _| String::new(),
+            progress: &|_| 0.5,
+            focus: None,
+        };
+        let rows = fit::rows(drawing, Rect::new(0, 0, 80, height));
+        [1, 2, 3].map(|server| line_of(&rows, NodeId(server)))
+    };
+    for height in 4..=24 {
+        assert_eq!(lines(3, 5, height), lines(5, 0, height), "{height} lines");
+    }
+    assert_ne!(lines(3, 0, 12), lines(5, 0, 12));
+}
+
+#[test]
+fn no_row_moves_when_a_play_adds_a_server() {
+    let mut window = TestWindow::playing(
+        "cluster 3; elect s1; settle; note \"Three.\"; add s4; settle; add s5; settle; note \"Five.\"",
+    );
+    let [before, after] = [(); 2].map(|()| window.keys("PgDn").rows().names().collect::<Vec<_>>());
+    assert_eq!((before.len(), after.len()), (3, 5));
+    assert_eq!(before, after[..3]);
+}
+
+#[test]
 fn a_request_slides_towards_its_row_and_a_reply_away_from_it() {
     for (line, is_reply) in [("elect s1", false), ("elect s1; tick", true)] {
         let mut window = after(3, &[line]);
         window.layout();
-        let picture = window.app.view().picture(Scope::for_rows(0));
+        let picture = window.app.view().picture(Scope::ROWS);
         let x_at = |step: u16| {
             let drawing = Drawing {
+                rows_min: 0,
                 picture: &picture,
                 theme: &Theme::default(),
                 command: &|_, _| String::new(),

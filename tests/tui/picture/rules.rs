@@ -4,8 +4,10 @@ use super::sketch::Sketch;
 use super::{SPLIT, WRITTEN, after};
 use crate::support::window::TestWindow;
 use granary::ids::{Index, NodeId, Term};
+use granary::tui::toolkit::picture::fit;
 use granary::tui::toolkit::picture::placed::{Highlight, Ink, Part, Placed};
 use granary::tui::toolkit::theme::Theme;
+use ratatui::layout::Rect;
 
 fn sketch(window: &mut TestWindow, size: (u16, u16)) -> Sketch<'_> {
     window.layout();
@@ -32,6 +34,54 @@ fn messages(sketch: &Sketch<'_>, server: u64) -> String {
     let name = labels.find(|label| label.part == Part::Name(NodeId(server))).expect("it has a row");
     let labels = sketch.rows.labels.iter().filter(|label| label.area.y == name.area.y);
     labels.filter(|it| matches!(it.part, Part::Message(_))).map(|it| it.text.as_str()).collect()
+}
+
+/// Rows that are one line apart, with one spare line.
+fn tight_rows(window: &mut TestWindow, width: u16) -> Placed {
+    window.layout();
+    let view = window.app.view();
+    let picture = view.window_picture();
+    view.place_rows(&picture, Rect::new(0, 0, width, fit::rows_height(picture.rows.len(), 1) + 1))
+}
+
+/// The remarks on one line, from left to right, each with its server.
+fn remarks_on_line(rows: &Placed, y: u16) -> Vec<(u64, String)> {
+    let labels: Vec<_> = rows.labels.iter().filter(|label| label.area.y == y).collect();
+    let remarks = labels.chunk_by(|left, right| left.part == right.part).filter_map(|labels| {
+        let Part::Remark(NodeId(server)) = labels[0].part else { return None };
+        let text: String = labels.iter().map(|label| label.text.as_str()).collect();
+        Some((server, text.trim().to_owned()))
+    });
+    remarks.collect()
+}
+
+#[test]
+fn tight_rows_share_their_last_line_and_remarks_on_entries_come_first() {
+    let written = "elect s1; settle; submit fruit=plum; submit city=Lisbon; settle";
+    let mut window = after(3, &[written, "crash s3; sync s2 off; submit owner=alice; tick"]);
+    let rows = tight_rows(&mut window, 80);
+    let expected = [(2, "s2 has not synced #4"), (1, "s1 knows of 1 copy of #4, needs 2")];
+    assert_eq!(
+        remarks_on_line(&rows, rows.area.bottom() - 1),
+        expected.map(|(server, text)| (server, text.to_owned()))
+    );
+}
+
+#[test]
+fn tight_rows_keep_a_remark_behind_its_log_if_it_fits_there() {
+    let rows = tight_rows(&mut after(3, &["elect s1; settle; submit x=1"]), 120);
+    assert_eq!(remarks_on_line(&rows, rows.area.bottom() - 1), []);
+    let own = remarks_on_line(&rows, 1);
+    assert!(matches!(&own[..], [(1, text)] if text.starts_with("knows of 1 copy")), "{own:?}");
+}
+
+#[test]
+fn tight_rows_put_their_remarks_on_the_line_of_a_split() {
+    let rows = tight_rows(&mut after(5, &[WRITTEN, SPLIT]), 80);
+    let split = rows.lines.iter().find(|line| line.part == Part::Split).expect("it is drawn");
+    let shared = remarks_on_line(&rows, split.area.y);
+    let is_about_s2 = |text: &str| text.starts_with("s2 does not know of term 2");
+    assert!(matches!(&shared[..], [(2, text)] if is_about_s2(text)), "{shared:?}");
 }
 
 #[test]
@@ -141,27 +191,6 @@ fn a_deletion_is_grey_and_gives_its_cause() {
     let remark = remarks(&sketch, 1);
     assert!(remark.contains("deleted fruit=fig (#4): term 1, not 2"), "{remark}");
     assert!(sketch.rows.labels.iter().all(|label| label.ink != Ink::Alert));
-}
-
-#[test]
-fn a_store_of_80x24_has_six_keys_for_both_sides_of_a_split() {
-    let keys =
-        ["owner", "day", "colour", "animal"].map(|key| format!("submit {key}=something; tick 3"));
-    let mut window = after(5, &[WRITTEN, &keys.join("; "), SPLIT]);
-    let sketch = sketch(&mut window, (80, 24));
-    assert_eq!(text_of(&sketch.store, |part| part == Part::Heading), "s1,2s3-5");
-    assert_eq!(text_of(&sketch.store, |part| part == Part::Key(0)), "fruitplumpear");
-    assert_eq!((sketch.picture.stores.keys.len(), sketch.omitted), (6, None));
-}
-
-#[test]
-fn each_server_has_its_own_column_while_the_texts_are_short() {
-    let headings = |line| {
-        let mut window = after(5, &["tick 20", line, "tick 9"]);
-        text_of(&sketch(&mut window, (80, 24)).store, |part| part == Part::Heading)
-    };
-    assert_eq!(headings("submit x=5"), "s1s2s3s4s5");
-    assert_eq!(headings("submit city=Lisbon"), "all 5");
 }
 
 #[test]

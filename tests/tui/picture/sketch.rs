@@ -8,7 +8,7 @@ use granary::tui::view_model::picture::Scope;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 
-/// The lines that the store and the ring keep, unless the rows need them.
+/// The lines that the ring keeps, unless the rows need them.
 const LOWER_LINES: u16 = 9;
 
 pub struct Sketch<'a> {
@@ -17,16 +17,13 @@ pub struct Sketch<'a> {
     pub status: Placed,
     pub rows: Placed,
     pub client: Placed,
-    pub store: Placed,
-    /// What the store's table leaves out.
-    pub omitted: Option<String>,
     pub ring: Option<Placed>,
 }
 
 impl<'a> Sketch<'a> {
     pub fn of(view: &View<'a>, (width, height): (u16, u16), theme: &Theme) -> Self {
         use Constraint::{Fill, Length};
-        let picture = view.picture(Scope::for_rows(usize::from(height)));
+        let picture = view.picture(Scope::ROWS);
         let count = picture.rows.len();
         let wanted = height.saturating_sub(2 + LOWER_LINES.max(height * 2 / 5));
         let rows_height =
@@ -34,24 +31,21 @@ impl<'a> Sketch<'a> {
         let area = Rect::new(0, 0, width, height);
         let [status, rows, client, lower] =
             Layout::vertical([Length(1), Length(rows_height), Length(1), Fill(1)]).areas(area);
-        let store_width = (width / 3).clamp(20, 54);
-        let [ring, store] = Layout::horizontal([Fill(1), Length(store_width)]).areas(lower);
         let rows = view.place_rows(&picture, rows);
-        let (store, omitted) = view.place_store(&picture, store);
+
         Self {
             area,
             status: fit::status_line(&picture, &rows, theme, status),
             client: view.place_client_line(&picture, client),
-            ring: view.place_ring(&picture, ring),
+            ring: view.place_ring(&picture, lower),
             rows,
-            store,
-            omitted,
+
             picture,
         }
     }
 
     pub fn parts(&self) -> impl Iterator<Item = &Placed> {
-        [&self.status, &self.rows, &self.client, &self.store].into_iter().chain(&self.ring)
+        [&self.status, &self.rows, &self.client].into_iter().chain(&self.ring)
     }
 
     pub fn text(&self, theme: &Theme) -> String {

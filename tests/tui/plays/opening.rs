@@ -3,6 +3,7 @@
 use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::with_stored_key;
+use granary::cluster::NodeView;
 use granary::play::parse_play;
 use granary::session::OpenPlay;
 use granary::session::Simulation;
@@ -40,7 +41,8 @@ fn a_file_is_opened_from_within_the_window() {
     let play = parse_play("cluster 5\nnote \"Look here.\"").expect("it is a play");
     let file = Simulation::open(OpenPlay::new("run.play", play));
     window.app.opened("run.play", Ok(file));
-    window.keys("PgDn").sees("Look here.").keys("u").sees("2 of 3 connected");
+    window.keys("PgDn").sees("Look here.").keys("u").assert_status(1, "down 0");
+    assert_eq!(window.view().node_count(), 3);
 }
 
 #[test]
@@ -57,7 +59,8 @@ fn after_a_play_one_key_returns_to_the_users_own_run() {
 fn returning_to_a_play_does_not_repeat_the_users_actions() {
     let mut window = TestWindow::shipped("lessons/figure-8");
     window.keys("PgDn PgDn 1 x s s PgDn").assert_clock(ClockState::Paused);
-    window.misses("O without it").keys("s").sees("5 of 5 connected");
+    window.misses("O without it").keys("s");
+    assert!(window.view().nodes().all(NodeView::is_up), "{}", window.shown());
     window.keys("PgDn PgDn").sees("3 of 19");
 }
 
@@ -69,7 +72,7 @@ fn a_newly_opened_lesson_names_the_key_that_starts_it() {
 #[test]
 fn a_play_without_texts_names_the_key_for_its_next_line() {
     let mut window = TestWindow::playing("title \"Mine\"\nelect s1\ntick 3\nexpect leader s1\n");
-    window.sees("press . for its next line").keys(". .").sees("s1 leads");
+    window.sees("press . for its next line").keys(". .").assert_status(1, "LEADER 1");
     // A play with texts needs no such hint.
     TestWindow::shipped("figure-8").misses("press . for its next line");
 }

@@ -3,9 +3,11 @@
 use crate::support::look::MARK;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
+use granary::ids::{Index, NodeId};
 use granary::play::pointing::without_pointing;
 use granary::session::Page;
 use granary::session::course::shipped::all_shipped;
+use granary::tui::toolkit::picture::placed::Part;
 use ratatui::style::Modifier;
 
 fn at_text(text: &str) -> TestWindow {
@@ -27,41 +29,51 @@ fn underlined(window: &mut TestWindow) -> Vec<String> {
     rows.filter(|row| !row.is_empty()).collect()
 }
 
+/// The servers whose names stand out in the rows.
+fn pointed_servers(window: &mut TestWindow) -> Vec<u64> {
+    let labels = window.rows().labels.into_iter().filter(|label| label.is_pointed_at);
+    labels.filter_map(|it| if let Part::Name(id) = it.part { Some(id.0) } else { None }).collect()
+}
+
+/// The entries that stand out in the rows, each as its server and its index.
+fn pointed_entries(window: &mut TestWindow) -> Vec<(u64, u64)> {
+    let entries = window.rows().entries.into_iter().filter(|entry| entry.is_pointed_at);
+    entries.map(|entry| (entry.server.0, entry.indexes.start().0)).collect()
+}
+
+fn remark(window: &mut TestWindow, server: u64) -> String {
+    window.text_of(Part::Remark(NodeId(server)))
+}
+
 #[test]
-fn a_phrase_is_underlined_and_its_words_stand_once_beside_the_named_logs() {
+fn a_phrase_is_underlined_and_its_words_stand_once_at_the_first_named_server() {
     let mut window = at_text("First [s1, s2 and s3 stored x=1]. Later on, [s3 s4 chose s5].");
     window
         .sees(&format!("First s1, s2 and s3 stored x=1. Later on, s3 {MARK} s4 chose s5."))
         .misses("[");
-    assert_eq!(underlined(&mut window), ["s1, s2 and s3 stored x=1s3", "s4 chose s5"]);
-    for (name, tag) in [
-        ("s1", "┐ stored x=1"),
-        ("s2", "┤ "),
-        ("s3", "┘┐ "),
-        ("s4", " ┘ s3 s4 chose s5"),
-        ("s5", "  "),
-    ] {
-        assert!(window.row(name).contains(&format!("✓y=2 {tag}")), "{}", window.shown());
-    }
+    assert_eq!(
+        underlined(&mut window),
+        ["s1", "s2", "s3", "s4", "s1, s2 and s3 stored x=1s3", "s4 chose s5"]
+    );
+    window.sees_remark(1, "s1, s2 and s3 stored x=1").sees_remark(3, "s3 s4 chose s5");
+    assert_eq!([2, 4, 5].map(|server| remark(&mut window, server)), ["", "", ""]);
 }
 
 #[test]
 fn indexes_underline_those_entries_of_the_named_servers() {
     let mut window = at_text("[s2's #2-3 must stay], and [s4 has #1].");
-    assert_eq!(underlined(&mut window)[..2], ["1✓x=11✓y=2", "1✓no-op"]);
-    assert!(window.row("s2").contains("y=2 ← #2-3 must stay"), "{}", window.shown());
-    assert!(window.row("s4").contains("y=2 ← s4 has #1"));
+    assert_eq!(pointed_entries(&mut window), [(2, 2), (2, 3), (4, 1)]);
+    assert_eq!(underlined(&mut window)[..2], ["1 x=11 y=2", "1 no-op"]);
+    window.sees_remark(2, "#2-3 must stay").sees_remark(4, "has #1");
 }
 
 #[test]
 fn without_room_or_words_only_the_names_stand_out() {
-    for text in ["[s2 s3] are here.", "[s2 s3 have far more to say than fits beside a log]."] {
+    let long = format!("[s2 s3 have {}to say].", "far more ".repeat(9));
+    for text in ["[s2 s3] are here.", &long] {
         let mut window = at_text(text);
-        let frame = window.frame();
-        let marked: Vec<_> =
-            (1..=5).filter(|id| frame[(1, 2 + id)].bg != frame[(0, 2)].bg).collect();
-        assert_eq!(marked, [2, 3], "{text}");
-        assert!(!window.row("s2").contains("have"));
+        assert_eq!(pointed_servers(&mut window), [2, 3], "{text}");
+        assert_eq!(remark(&mut window, 2), "");
     }
 }
 
@@ -71,24 +83,24 @@ fn a_task_stops_pointing_once_the_cluster_changes() {
         "cluster 3\ngoal leader s2 \"Make sure that [s2 wins].\"\nsolve: elect s2\nsolve: settle",
     );
     window.keys("PgDn");
-    assert!(window.row("s2").contains("wins"), "{}", window.shown());
+    window.sees_remark(2, "wins");
     window.keys("s").sees("Make sure that s2 wins.");
-    assert!(!window.row("s2").contains("wins") && underlined(&mut window).is_empty());
+    assert!(remark(&mut window, 2).is_empty() && underlined(&mut window).is_empty());
 }
 
 #[test]
 fn the_presenter_view_points_too() {
     let mut window = at_text("Now [s3 knows it].");
-    window.keys("V").misses("Servers").sees("✓ committed up to #3").sees("client  y=2 at s1  ok");
-    assert!(window.row("s3").contains("knows it"), "{}", window.shown());
+    window.keys("V").misses("? help").sees_remark(3, "knows it");
+    assert_eq!(pointed_servers(&mut window), [3]);
 }
 
 #[test]
-fn figure_9_tags_the_shared_server_with_both_majorities() {
+fn figure_9_names_both_majorities_in_the_rows() {
     let mut window = TestWindow::shipped("figure-9");
     let is_reached = (0..20).any(|_| window.keys("PgDn").shown().contains("This is the picture"));
-    assert!(is_reached && window.row("s3").contains("┘┐"), "{}", window.shown());
-    window.sees("┐ stored x=1").sees("┤ voted for s5");
+    assert!(is_reached, "{}", window.shown());
+    window.sees_remark(1, "s1, s2 and s3 stored x=1").sees_remark(3, "s3, s4 and s5 voted for s5");
 }
 
 #[test]
@@ -118,15 +130,6 @@ fn other_brackets_are_literal() {
 }
 
 #[test]
-fn a_tag_gives_way_to_the_stores_values() {
-    for length in 1..40 {
-        let mut window = at_text(&format!("[s2 {}].", "a".repeat(length)));
-        let row = window.row("s2");
-        assert!(row.split_whitespace().rev().take(2).eq(["y=2", "x=1"]), "{}", window.shown());
-    }
-}
-
-#[test]
 fn a_long_log_scrolls_back_to_what_a_text_points_at() {
     let writes = "submit y=2; ".repeat(40);
     let play = format!(
@@ -134,7 +137,7 @@ fn a_long_log_scrolls_back_to_what_a_text_points_at() {
     );
     let mut window = TestWindow::playing(&play);
     window.keys("PgDn");
-    assert_eq!(underlined(&mut window), ["1✓x=1", "s2's #2"]);
+    assert_eq!(underlined(&mut window), ["1 x=1", "s2's #2"]);
 }
 
 #[test]
@@ -160,9 +163,11 @@ fn every_entry_that_a_built_in_text_points_at_is_on_the_screen() {
             for phrase in text.split('[').filter_map(|rest| Some(rest.split_once(']')?.0)) {
                 let Some((_, indexes)) = phrase.split_once('#') else { continue };
                 let first: String = indexes.chars().take_while(char::is_ascii_digit).collect();
-                let is_shown =
-                    window.row("role").split(' ').any(|word| word.trim_start_matches('#') == first);
-                assert!(is_shown, "{phrase}:\n{}", window.shown());
+                let first = Index(first.parse().expect("it is an index"));
+                // A text may speak of an entry that only snapshots still cover.
+                let exists = window.view().nodes().any(|node| node.log().entry(first).is_some());
+                let is_shown = window.rows().column_of(first).is_some();
+                assert!(is_shown || !exists, "{phrase}:\n{}", window.shown());
                 checked_count += 1;
             }
         }
@@ -182,7 +187,7 @@ fn a_list_of_names_with_only_spaces_keeps_all_brackets_of_its_text() {
     }
     let mut window = at_text("Of [s1 s2], only [s2 leads].");
     window.sees("Of [s1 s2], only [s2 leads].");
-    assert!(window.row("s2").contains("← s2 leads"), "{}", window.shown());
+    window.sees_remark(2, "s2 leads");
     assert_eq!(without_pointing("[s1 s2 stored x=1], not [s3]."), "s1 s2 stored x=1, not s3.");
 }
 
@@ -199,11 +204,11 @@ fn a_tag_says_nothing_of_one_server_that_the_text_says_of_several() {
     let cases = [
         ("s1 and s2 elected s1", "s1 and s2 elected s1"),
         ("s1 and s2 got a majority", "s1 and s2 got a majority"),
-        ("s1 and s2, #1-2 are equal", "their #1-2 are equal"),
+        ("s1 and s2, #1-2 are equal", "s1 and s2, #1-2 are equal"),
     ];
     for (phrase, tag) in cases {
         let mut window = at_text(&format!("[{phrase}].")).sized(120, 40);
-        assert!(window.row("s1").ends_with(&format!("┐ {tag}")), "{}", window.shown());
-        assert!(window.row("s2").ends_with('┘'), "{}", window.shown());
+        window.sees_remark(1, tag);
+        assert_eq!(remark(&mut window, 2), "");
     }
 }

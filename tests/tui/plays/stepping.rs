@@ -104,10 +104,10 @@ fn a_text_selects_the_first_server_that_it_names_and_returns_after_details_close
     let text =
         "cluster 3\nnote \"one\"\ntick 3\nnote \"Look: s3 waits, and s2.\"\ntick\nnote \"x\"\n";
     let mut window = TestWindow::playing(text);
-    window.keys("PgDn PgDn").assert_selected(3).sees("s3  ● follower");
+    window.keys("PgDn PgDn").assert_selected(3).assert_status(3, "follower 0");
     window.keys("1 Enter").sees("currentTerm").keys("Esc").sees("Look: s3 waits");
     window.keys("Esc Enter").sees("3 of 3").keys("Tab Enter").sees("currentTerm");
-    window.keys("PgUp").sees("Look: s3 waits").assert_selected(3).sees("s3  ● follower");
+    window.keys("PgUp").sees("Look: s3 waits").assert_selected(3).assert_status(3, "follower 0");
 }
 
 #[test]

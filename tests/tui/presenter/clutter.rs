@@ -3,26 +3,33 @@
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::scenarios::{CONFLICT, after};
+use granary::ids::NodeId;
 use granary::session::At;
 use granary::tui::app::recording::picture;
+use granary::tui::toolkit::picture::Compared;
+use granary::tui::toolkit::picture::placed::Part;
+
+fn has_pending_check(window: &mut TestWindow) -> bool {
+    match window.picture().comparison.map(|comparison| comparison.compared) {
+        Some(Compared::Append { checks, .. }) => checks.iter().any(|it| it.result.is_none()),
+        _ => false,
+    }
+}
 
 #[test]
 fn a_running_clock_hides_pending_checks_and_keeps_the_timers() {
-    let details = ["must check", "matchIndex ", "term next"];
     for keys in ["", "V"] {
         let mut window = after(5, CONFLICT).sized(100, 30);
         window.keys(keys).line("heal");
-        let mut paused = String::new();
+        let mut is_shown_in_a_pause = false;
         for _ in 0..15 {
             window.keys("space").pass_ticks(1);
-            for words in details {
-                window.misses(words).sees("term timer");
-            }
-            paused += &window.keys("space").shown();
+            assert!(!has_pending_check(&mut window), "{}", window.shown());
+            let timer = window.text_of(Part::Timer(NodeId(4)));
+            assert!(timer.parse::<u64>().is_ok(), "{}", window.shown());
+            is_shown_in_a_pause |= has_pending_check(window.keys("space"));
         }
-        for words in details {
-            assert!(paused.contains(words), "{words}: {paused}");
-        }
+        assert!(is_shown_in_a_pause, "{keys}");
     }
 }
 
@@ -47,6 +54,6 @@ fn only_a_live_run_has_a_line_of_keys() {
 }
 
 #[test]
-fn the_page_counter_stands_apart() {
-    replay("cluster 5; elect s1; settle").keys("n").sees("3 votes win │ 1 of ");
+fn a_replay_counts_its_pages() {
+    replay("cluster 5; elect s1; settle").keys("n").sees(" 1 of 5 ").keys("n").sees(" 2 of 5 ");
 }

@@ -1,13 +1,15 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
+use super::{HELP_KEY, SIZES, stored_values};
 use crate::support::lectures::lecture_names;
-use crate::support::look::{MARK, without_marks};
+use crate::support::look::{ClockState, MARK, shows_clock, without_marks};
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::session::saved::saving::whole_text;
 use granary::session::{Page, Simulation, shipped_play};
 use granary::tui::features::presenter;
+use granary::tui::toolkit::picture::placed::Mark;
 
 const LECTURE: &str = "title \"A lecture\"
 chapter 0 \"One\"
@@ -137,7 +139,7 @@ fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
     go_to("s3 sends heartbeats", &mut window);
-    window.keys("x").sees("s3  ✗ DOWN").sees("clock running");
+    window.keys("x").assert_status(3, "down 2");
     assert!(window.app.ui.clock.is_running(), "nobody has to start the clock");
     window.keys("PgDn").sees("s1 is up again");
     go_to("A client writes x=3", &mut window);
@@ -163,28 +165,20 @@ fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
     go_to("(b) s1 crashes", &mut window);
-    window.sees("▏2  x=2").sees("▏3  x=3").misses("!2").misses("▸");
+    for (server, command) in [(1, "x=2"), (2, "x=2"), (5, "x=3")] {
+        let entry = window.entries_of(server).pop().expect("it has entries");
+        assert_eq!((&*entry.text, entry.highlight), (command, None), "{}", window.shown());
+        assert_ne!(entry.mark, Some(Mark::Conflict), "{}", window.shown());
+    }
 }
 
 #[test]
 fn the_audience_sees_the_value_of_x_on_each_server() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
-    let values = |window: &mut TestWindow| {
-        let shown = window.shown();
-        let rows = shown.lines().skip(2).take(6);
-        let heading = shown
-            .lines()
-            .nth(2)
-            .and_then(|row| row.chars().position(|sign| sign == '│'))
-            .expect("a heading");
-        rows.map(|row| row.chars().skip(heading + 1).collect::<String>().trim().to_owned())
-            .collect::<Vec<_>>()
-    };
-    window.keys("PgDn PgDn PgDn").sees("appends them to a list");
-    assert_eq!(values(&mut window), ["store", "empty", "empty", "empty", "empty", "empty"]);
+    window.keys("PgDn PgDn PgDn").sees("appends them to a list").sees("empty");
     window.keys("PgDn PgDn").sees("five: x is 2");
-    assert_eq!(values(&mut window), ["store", "x=2", "x=2", "x=2", "x=2", "x=2"]);
+    assert_eq!(stored_values(&mut window, "x"), ["2"; 5]);
 }
 
 /// The window can be closed at any text, including one after a named request.
@@ -238,23 +232,6 @@ fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
 }
 
 #[test]
-fn the_texts_of_a_lecture_leave_the_last_column_free() {
-    for name in lecture_names() {
-        let mut window = TestWindow::shipped(name);
-        presenter::present_lecture(&mut window.app);
-        // The headline, two headings, five servers and the client's line come first.
-        let below = 9;
-        let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.narrator().next_statement().is_some() {
-            guard.count();
-            let frame = window.keys("PgDn").frame();
-            let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";
-            assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());
-        }
-    }
-}
-
-#[test]
 fn a_detour_explains_that_the_lecture_omits_no_ops() {
     for text in ["All commands go to", "s3's timer ran out", "and yet s1"] {
         let mut window = TestWindow::shipped("lecture");
@@ -273,16 +250,16 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     presenter::present_lecture(&mut window.app);
     go_to("and yet s1", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass_ticks(60);
-    window.sees("s5 leads").sees("x=2 is lost");
-    let row = window.row("s2");
-    assert!(!row.replace("✗ x=2 deleted", "").contains("x=2"), "{}", window.shown());
+    window.assert_status(5, "LEADER 6").sees("x=2 is lost").sees_remark(2, "deleted");
+    assert_eq!(window.entries_of(2)[1].text, "x=3", "{}", window.shown());
 }
 
 #[test]
-fn a_candidate_whose_vote_is_not_yet_on_disk_is_shown_as_saving_it() {
+fn a_candidate_counts_its_own_vote_only_once_it_is_on_disk() {
     let mut window = TestWindow::of(3);
-    window.line("set sync 2").line("elect s1").sees("s1 saves its vote");
-    window.line("tick 2").sees("s1 has 1 of 3 votes");
+    window.line("set sync 2").line("elect s1").sees("s1 is writing its vote to disk");
+    window.sees_remark(1, "has 0 votes");
+    window.line("tick 2").sees_remark(1, "has 1 vote, needs 2");
 }
 
 #[test]
@@ -292,21 +269,6 @@ fn every_write_that_a_crash_loses_is_named() {
     go_to("Nothing. s3 can append", &mut window);
     window.keys("x").pass_ticks(60);
     window.sees("x=4, y=4 and z=4 are lost");
-}
-
-#[test]
-fn the_first_line_of_the_lecture_is_never_cut() {
-    let mut window = TestWindow::shipped("lecture");
-    presenter::present_lecture(&mut window.app);
-    go_to("Nothing. s3 can append", &mut window);
-    let mut has_both = false;
-    for _ in 0..200 {
-        let shown = window.keys("e").shown();
-        let first = shown.lines().next().unwrap_or_default();
-        assert!(!first.contains('…'), "{first}");
-        has_both |= first.contains("votes") && first.contains("minority, 2 of 5");
-    }
-    assert!(has_both, "an election runs while s3 still leads");
 }
 
 #[test]
@@ -322,31 +284,33 @@ fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs()
     presenter::present_lecture(&mut window.app);
     window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
     window.keys("x").pass_ticks(2);
-    window.sees("clock running").sees("s3 crashed before entry 3 was on its");
+    assert!(shows_clock(&window.shown(), ClockState::Running), "{}", window.shown());
+    window.sees("s3 crashed before entry 3 was on its");
 }
 
 /// An alarm would cover the page, and the second lecture violates invariants on purpose.
 #[test]
 fn a_clicker_shows_every_page_of_a_lecture_whole_and_the_same_on_the_way_back() {
-    // On the way back, the headline says that the page is in the past. A page that names no server keeps the selection.
-    let below_headline = |it: &mut TestWindow| {
+    // On the way back, the top line says that the page is in the past. A page that names no server keeps the selection.
+    let below_top_line = |it: &mut TestWindow| {
         it.shown().lines().skip(1).collect::<Vec<_>>().join("\n").replace(MARK, " ")
     };
     for name in lecture_names() {
-        for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+        for (width, height) in SIZES {
             let mut window = TestWindow::shipped(name).sized(width, height);
             presenter::present_lecture(&mut window.app);
             let page_count = window.app.simulation.pages().counts().expect("it has texts").all;
             let mut pages = Vec::new();
             for number in 1..=page_count {
                 window.keys("PgDn").app.ui.status.clear();
-                window.sees(&format!("{number} of {page_count}")).misses("─ Servers").misses("…");
+                window.sees(&format!("{number} of {page_count}")).misses(HELP_KEY);
+                assert!(!window.reading_column().contains('…'), "{}", window.shown());
                 assert!(!window.app.ui.alarm.is_open(), "page {number} of {name}");
-                pages.push(below_headline(&mut window));
+                pages.push(below_top_line(&mut window));
             }
             for page in pages.iter().rev().skip(1) {
                 window.keys("PgUp").app.ui.status.clear();
-                assert_eq!(below_headline(&mut window), *page);
+                assert_eq!(below_top_line(&mut window), *page);
             }
         }
     }
@@ -358,13 +322,13 @@ fn the_second_lecture_shows_what_its_pages_speak_of() {
     presenter::present_lecture(&mut window.app);
     for (text, shown) in [
         ("2 ticks: to s2", &["ok after 2 ticks", "latency s3"][..]),
-        ("took 8 ticks", &["ok after 8 ticks", "s2  ✗ DOWN"]),
+        ("took 8 ticks", &["ok after 8 ticks", "s2 down"]),
         ("adds both at once", &["+s4", "+s5"]),
-        ("Both.", &["s1 leads term 2", "s5 leads term 2"]),
-        (": joint consensus", &["Copies of C_old,new", "1 of 3", "3 of 5"]),
-        ("Only s1.", &["1/3+3/5"]),
+        ("Both.", &["s1 LEADER    2", "s5 LEADER    2"]),
+        ("add both safely", &["Copies of C_old,new", "1 of 3", "1 of 5"]),
+        ("Only s1.", &["old 1 of 3, new 3 of 5"]),
         ("So it is not committed", &["2 of 3", "2 of 5", "Joint consensus (Figure 11)"]),
-        ("as a snapshot", &["snapshot  x=3  #4 term 1"]),
+        ("as a snapshot", &["snapshot"]),
         ("The retry,", &["x=1 c1:1", "already done"]),
         (": a stale read", &["peek x at s1  stale value 1"]),
         ("holds a lease", &["value 1 by lease"]),

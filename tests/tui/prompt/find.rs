@@ -25,7 +25,7 @@ fn a_found_path_is_run_and_can_be_undone() {
     let before = window.view().trace_hash();
     window.line("find leaders >= 2");
     assert_eq!(window.status_line(), "found in 3 actions: elect s2; isolate s1; flush");
-    window.sees("found in 3 actions").sees("s1  ☆ stale");
+    window.sees("found in 3 actions").assert_status(1, "LEADER 1 stale");
     // One undo reverts the whole path, and one redo restores it.
     let found = window.view().trace_hash();
     window.keys("u");

@@ -27,7 +27,7 @@ fn every_spelling_gives_the_same_split_at_both_prompts() {
         for (key, line) in [("p", groups.to_owned()), (":", format!("partition {groups}"))] {
             let mut window = elected(5);
             window.type_at(key, &line).sees("splits the network into s1 s2 | s3 s4 s5");
-            window.keys("Enter").sees("split 12│345");
+            window.keys("Enter").sees("split s1,2 │ s3-5");
         }
     }
     assert_runs(":", &[("split 31 24 5; tick 2", "partition s1 s3 | s2 s4 | s5; tick 2")]);

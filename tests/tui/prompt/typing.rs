@@ -27,7 +27,7 @@ fn tab_completes_and_cycles_through_matches() {
     assert_ne!(typed(&window), first);
     window.keys("Esc : crash s Tab").sees("s2");
     assert_eq!(typed(&window), "crash s1");
-    window.keys("Tab Enter").sees("s2  ✗ DOWN");
+    window.keys("Tab Enter").assert_status(2, "down 1");
     window.keys(": qqq Tab").sees("there is no completion for this word");
 }
 
@@ -62,7 +62,7 @@ fn an_invalid_line_does_nothing_and_stays_open_for_editing() {
     let mut window = elected();
     window.keys(": crash s2 s9 Enter").sees("expected a server of the cluster, `s1` to `s5`");
     assert!(window.view().nodes().all(granary::cluster::NodeView::is_up));
-    window.keys("Backspace Backspace Enter").sees("s2  ✗ DOWN");
+    window.keys("Backspace Backspace Enter").assert_status(2, "down 1");
     window.keys("p 12|125 Enter").sees("s1 is named twice").keys("Esc");
     window.keys("p Ctrl-U Enter").sees("name the servers of each group").keys("Esc");
     window.keys("c x Enter");
@@ -72,7 +72,7 @@ fn an_invalid_line_does_nothing_and_stays_open_for_editing() {
 #[test]
 fn a_pasted_line_may_have_a_shell_prompt_capitals_and_commas() {
     let mut window = elected();
-    window.line("$ CRASH S2, s3").sees("s2  ✗ DOWN").sees("s3  ✗ DOWN");
+    window.line("$ CRASH S2, s3").assert_status(2, "down 1").assert_status(3, "down 1");
 }
 
 /// A window that is running a very long statement.
@@ -137,7 +137,7 @@ fn a_key_takes_effect_while_ticks_pass() {
     window.app.work(1);
     window.keys(": restart s2 Enter p 1|2345 Enter");
     assert!(window.view().node(NodeId(2)).expect("it is there").is_up());
-    window.sees("split 1│2345");
+    window.sees("split s1 │ s2-5");
     window.app.pass_ticks(1);
     window.app.work(1);
     window.send(&ESC);

@@ -49,7 +49,11 @@ fn typing_a_header_setting_explains_how_to_apply_it() {
 #[test]
 fn displayed_notation_can_be_typed_and_a_bare_verb_applies_to_the_selected_server() {
     let mut window = with_stored_key();
-    window.line("split 1│23").sees("split 1│23").line("heal; cut s1->s3").sees("cut s1->s3");
+    window
+        .line("split s1 │ s2,3")
+        .sees("split s1 │ s2,3")
+        .line("heal; cut s1->s3")
+        .sees("cut s1->s3");
     window.keys("2").line("snapshot").line("expect s2 first=3 and s1 first=1").sees("holds");
 }
 
@@ -190,7 +194,7 @@ fn writes_are_accepted_in_the_syntax_of_other_stores() {
     window.keys("c y=1 z=2 Enter").line("settle");
     assert_eq!(keys_of(&window), Some(3), "{}", window.shown());
     // A key's letter works as its command.
-    window.line("x s3").sees("4 of 5 connected");
+    window.line("x s3").assert_status(3, "down 1");
 }
 
 #[test]

@@ -11,6 +11,8 @@ use granary::session::course::role_play::ServerQuestion;
 use granary::tui::features::role_play::continue_if_due;
 use granary::tui::features::role_play::state::PlayedServer;
 use granary::tui::features::role_play::state::RolePlayStage;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::Part;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)];
 
@@ -199,7 +201,7 @@ fn a_task_does_not_tell_a_server_what_it_cannot_know() {
         .misses("does not lead");
     window.keys("t A PgDn").line("flush");
     let mut guard = LoopGuard::new("the last question");
-    while window.app.ui.top_pane() == Some(granary::tui::state::Pane::Be) {
+    while window.app.ui.top_pane() == Some(Pane::Be) {
         guard.count();
         window.sees("A-").keys("A PgDn");
     }
@@ -215,14 +217,12 @@ fn the_lesson_hides_the_other_servers_between_questions_too() {
     let mut guard = LoopGuard::new("the last question");
     while stage(&window).is_some_and(|stage| stage != RolePlayStage::Over) {
         guard.count();
-        for id in ["s1", "s2"] {
-            assert!(
-                window.row(id).trim_end_matches([' ', '│']).ends_with("s3 cannot see this log"),
-                "{}",
-                window.shown()
-            );
+        for server in [1, 2] {
+            window.assert_status(server, "unknown");
+            assert_eq!(window.entries_of(server), [], "{}", window.shown());
+            assert_eq!(window.text_of(Part::Remark(NodeId(server))), "", "{}", window.shown());
         }
-        window.misses("LEADER 1").misses("newest last");
+        assert_eq!(window.layout().place(Pane::Why).map(|it| it.area), None, "{}", window.shown());
         texts += usize::from(stage(&window) == Some(RolePlayStage::Free));
         window.keys("PgDn");
     }

@@ -142,7 +142,6 @@ fn the_rpc_is_shown_however_its_message_was_delivered() {
             window.keys("1 t").keys(keys).app.ui.display.set_presenting(presents);
             // Beside the projector's ring, the reply takes two lines.
             window.sees("s1 → s2  RequestVote").sees("s2 → s1  term 1").sees("voteGranted true");
-            window.keep_overview();
             window.sees("s1 → s2 RequestVote").sees("s2 → s1 term 1 voteGranted true");
         }
     }

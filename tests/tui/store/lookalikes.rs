@@ -1,20 +1,19 @@
-//! Keys and values that differ only in one place must look different in every pane. The random frames also check the
-//! marks of committed entries.
+//! Keys and values that differ only in one place must look different in every pane.
 
-use super::band::band;
 use super::positions::{abridges, cells, check_frames, has_checksum, pick};
+use super::{pane_text, store_lines};
 use crate::support::effort::short_or_long;
 use crate::support::look::MARK;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
-use crate::tui::logs::drawn::{DrawnCell, check_commit_marks, drawn_cells};
 use granary::cluster::ClusterView;
 use granary::command::Command;
-use granary::ids::Index;
 use granary::log::wire::decode_command;
 use granary::rng::{Purpose, SeededRng};
+use granary::tui::cluster_panes::logs::placed_rows;
 use granary::tui::state::Pane;
 use granary::tui::toolkit::pen::wipe;
+use granary::tui::toolkit::picture::placed::PlacedEntry;
 use std::collections::{BTreeMap, BTreeSet};
 
 const STEMS: [&str; 8] = [
@@ -57,43 +56,40 @@ fn family(stem: &str) -> Vec<String> {
 fn check_shortened_texts(screen: &str, sent: &BTreeSet<String>) -> usize {
     assert!(!screen.contains("=… ") && !screen.contains("……"), "\n{screen}");
     let words =
-        screen.split(|it: char| it.is_whitespace() || it == MARK || "=,│◂✓!«»\"".contains(it));
-    // A narrow snapshot has an ellipsis too, right after its edge. A single letter is the end of a line that was cut.
-    let shortened =
-        words.filter(|word| word.contains('…') && word.chars().count() > 2 && !word.contains('▏'));
+        screen.split(|it: char| it.is_whitespace() || it == MARK || "=,│|✓!«»\"".contains(it));
+    // A single letter is the end of a line that was cut.
+    let shortened = words.filter(|word| word.contains('…') && word.chars().count() > 2);
     let check = |word: &str| {
         let meanings: Vec<_> = sent.iter().filter(|text| abridges(word, text)).collect();
-        // The narrowest strip has only a few columns for its one key.
-        let is_in_strip_heading = screen.contains(&format!("│ {word} +"));
-        assert!(
-            meanings.len() < 2 || has_checksum(word) || is_in_strip_heading,
-            "{word} is {meanings:?}\n{screen}"
-        );
+        assert!(meanings.len() < 2 || has_checksum(word), "{word} is {meanings:?}\n{screen}");
     };
     shortened.map(check).count()
 }
 
-/// Each key and value in the cells of the logs is the real one, and no other looks the same.
+/// Each key and value in the entries of the rows is the real one, and no other looks the same. Returns how many entries
+/// have them.
 #[track_caller]
-fn check_commands(cells: &[DrawnCell], cluster: ClusterView<'_>, screen: &str) {
-    let mut meanings = BTreeMap::new();
-    for cell in cells {
-        let Some((shown_key, shown_value)) = cell.command.split_once('=') else { continue };
-        let log = cluster.node(cell.server).expect(screen).log();
-        let entry = log.entry(Index(*cell.indexes.end())).expect(screen);
+fn check_commands(entries: &[PlacedEntry], cluster: ClusterView<'_>, screen: &str) -> usize {
+    let (mut meanings, mut count) = (BTreeMap::new(), 0);
+    for placed in entries {
+        let Some((shown_key, shown_value)) = placed.text.split_once('=') else { continue };
+        let log = cluster.node(placed.server).expect(screen).log();
+        let entry = log.entry(*placed.indexes.end()).expect(screen);
         let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
-            panic!("{cell:?}\n{screen}");
+            panic!("{placed:?}\n{screen}");
         };
         for (shown, real) in [(shown_key, key), (shown_value, value)] {
-            assert!(abridges(shown, str::from_utf8(real).unwrap()), "{cell:?}\n{screen}");
-            assert_eq!(*meanings.entry(shown).or_insert(real), real, "{cell:?}\n{screen}");
+            assert!(abridges(shown, str::from_utf8(real).unwrap()), "{placed:?}\n{screen}");
+            assert_eq!(*meanings.entry(shown).or_insert(real), real, "{placed:?}\n{screen}");
         }
+        count += 1;
     }
+    count
 }
 
 #[test]
-fn random_frames_tell_lookalikes_apart_and_mark_every_committed_entry() {
-    let (mut shortened_count, mut fold_count, mut compared_count) = (0, 0, 0);
+fn random_frames_tell_lookalikes_apart() {
+    let (mut shortened_count, mut command_count) = (0, 0);
     for seed in 0..short_or_long(18, 180) {
         let rng = &mut SeededRng::new(seed, Purpose::Faults, 0, 0);
         let servers = 1 + seed % 9;
@@ -125,25 +121,30 @@ fn random_frames_tell_lookalikes_apart_and_mark_every_committed_entry() {
             }
             window.size = pick(rng, &SIZES);
             let (open, close) = pick(rng, &VIEWS);
-            window.keys(open).keep_overview().app.ui.status.clear();
+            window.keys(open).app.ui.status.clear();
             let (layout, mut frame) = (window.layout(), window.frame());
             // A sentence that is cut off at the end of its pane may end anywhere.
             if !window.app.ui.display.presents() {
                 wipe(layout.inner(Pane::Why), &mut frame);
             }
+            // The Server pane wraps a long value, and a part of it may fit other values too.
+            let server_pane = layout.inner(Pane::Server);
+            for row in server_pane.rows() {
+                let line = cells(&frame, row);
+                if line[line.len() - 3..].concat().trim().len() > 1 {
+                    wipe(row, &mut frame);
+                }
+            }
             let screen: String =
                 frame.area.rows().map(|row| cells(&frame, row).concat() + "\n").collect();
-            let drawn = drawn_cells(&frame);
-            check_commit_marks(&drawn, window.view(), &screen);
-            check_commands(&drawn, window.view(), &screen);
+            let rows = placed_rows(&window.app.view(), &layout).unwrap_or_default();
+            command_count += check_commands(&rows.entries, window.view(), &screen);
             shortened_count += check_shortened_texts(&screen, &sent);
-            fold_count += drawn.iter().filter(|it| it.indexes.clone().count() > 1).count();
-            compared_count += drawn.iter().filter(|it| it.is_compared && it.has_check_mark).count();
             window.keys(close);
         }
     }
-    let counts = [shortened_count, fold_count, compared_count];
-    assert!(shortened_count > 3000 && fold_count > 500 && compared_count > 5, "{counts:?}");
+    let counts = [shortened_count, command_count];
+    assert!(shortened_count > 3000 && command_count > 1000, "{counts:?}");
 }
 
 #[test]
@@ -175,15 +176,15 @@ fn with_two_sides() -> TestWindow {
 }
 
 #[test]
-fn two_users_keys_are_told_apart_in_the_band_and_on_the_projector() {
+fn two_users_keys_are_told_apart_in_the_store_and_on_the_projector() {
     for keys in ["", "V"] {
         let mut window = after(3, "elect s1; settle");
         for number in [1001, 1002] {
             window
                 .line(&format!("submit \"user:{number}:email\"=\"somebody.{number}@example.org\""));
         }
-        let rows = band(window.line("settle").keys(keys)).concat();
-        assert!(rows.contains("1001:email=") && rows.contains("1002:email="), "{rows}");
+        let rows = pane_text(window.line("settle").keys(keys), Pane::Store);
+        assert!(rows.contains("user:1001") && rows.contains("user:1002"), "{rows}");
     }
 }
 
@@ -216,14 +217,13 @@ fn huge_values_that_differ_in_the_middle_get_different_checksums() {
     for (key, middle) in [('a', 1), ('b', 2), ('c', 1)] {
         window.line(&format!("submit {key}={padding}{middle}{padding}; settle"));
     }
-    let rows = band(&mut window)[1..].join(" ");
+    let rows = pane_text(&mut window, Pane::Store);
     let checksums: Vec<_> = rows.split("…(").skip(1).map(|it| &it[..2]).collect();
-    // The newest keys, `b` and `c`, are in the first row.
-    assert!(matches!(checksums[..], [b, c, a] if a == c && a != b), "{rows}");
+    assert!(matches!(checksums[..], [a, b, c] if a == c && a != b), "{rows}");
 }
 
 #[test]
 fn a_space_at_the_end_of_a_value_is_visible() {
     let mut window = after(3, "elect s1; settle; submit a=\"x\" b=\"x \"; settle");
-    assert_eq!(band(&mut window)[1], "all 3  a=x  b=\"x \"");
+    assert_eq!(store_lines(&mut window)[3..], ["a x x x", r#"b "x " "x " "x ""#]);
 }

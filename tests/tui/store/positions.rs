@@ -33,7 +33,7 @@ const VALUES: [&str; 14] = [
 ];
 
 /// The symbols of a row, one per column.
-pub type Cells = Vec<String>;
+type Cells = Vec<String>;
 
 pub fn cells(buffer: &Buffer, row: Rect) -> Cells {
     let mut is_covered = false;
@@ -66,7 +66,7 @@ pub fn has_checksum(shown: &str) -> bool {
 /// The number in `+3 keys` or `+3`, or 0 if there is none.
 fn hidden_count(text: &str) -> usize {
     let counter = text.rsplit_once('+').map(|(_, it)| it).filter(|it| !it.contains("value"));
-    counter.map_or(0, |it| it.split([' ', ',', '≠', '!', ')']).next().unwrap().parse().unwrap())
+    counter.map_or(0, |it| it.split([' ', ',', ')']).next().unwrap().parse().unwrap())
 }
 
 struct Reader<'a> {
@@ -116,7 +116,7 @@ impl<'a> Reader<'a> {
             .map(|it| it.get(key))
         {
             None => text.is_empty(),
-            Some(None) => ["not set", "unset", "n/a", "·", "."].contains(&text.as_str()),
+            Some(None) => ["not set", "·", "."].contains(&text.as_str()),
             Some(Some(value)) => abridges(text.trim_matches('"'), value),
         };
         let looks_as_it_is = |key: &str, (server, text): &(u64, String)| {
@@ -219,191 +219,6 @@ impl<'a> Reader<'a> {
         }
         keys
     }
-
-    /// The running servers with equal stores, in the order of their first servers.
-    fn groups(&self) -> Vec<Vec<u64>> {
-        let mut groups = BTreeMap::<_, Vec<u64>>::new();
-        for (server, store) in &self.stores {
-            groups.entry(store).or_default().push(*server);
-        }
-        let mut groups: Vec<_> = groups.into_values().collect();
-        groups.sort();
-        groups
-    }
-
-    /// Checks the band, if the frame has one below the logs, and says how many groups there are.
-    fn band(&self, buffer: &Buffer) -> Option<&'static str> {
-        let rows: Vec<_> = buffer.area.rows().map(|row| cells(buffer, row)).collect();
-        let mut below_titles = rows.iter().enumerate().skip(2);
-        let (top, x) = below_titles.find_map(|(y, row)| {
-            Some((y, row.windows(7).position(|it| it.concat() == " Store ")?))
-        })?;
-        let title = text(&rows[top][x + 7..]).replace('─', "-");
-        let lines = rows[top + 1..=top + 2].iter().map(|row| &row[x..]);
-        let lines: Vec<_> = lines.filter(|line| !text(line).is_empty()).collect();
-        let groups = self.groups();
-        if groups.is_empty() {
-            assert!(text(lines[0]).contains("down has no store"), "\n{}", self.screen);
-            return Some("nothing");
-        }
-        // One group continues in the second row.
-        let (lines, continuation) = lines.split_at(lines.len().min(groups.len()));
-        let label = |line: &[String]| text(line).split("  ").next().unwrap().to_owned();
-        let all = format!("all {}", self.cluster.node_count());
-        let shown: Vec<_> =
-            lines.iter().map(|it| self.servers(&label(it).replace(&all, "all"))).collect();
-        assert!(
-            shown.is_sorted() && shown.iter().all(|it| groups.contains(it)),
-            "\n{}",
-            self.screen
-        );
-        assert_eq!(shown.len(), groups.len().min(2), "\n{}", self.screen);
-        let applied = |group: &Vec<u64>| {
-            group.iter().map(|id| self.cluster.node(NodeId(*id)).unwrap().applied_index()).max()
-        };
-        let extremes = |groups: &[Vec<u64>]| {
-            (groups.iter().map(applied).min(), groups.iter().map(applied).max())
-        };
-        assert_eq!(extremes(&shown), extremes(&groups), "\n{}", self.screen);
-
-        let mut names = self.band_keys(lines, &shown);
-        names.extend(self.band_keys(continuation, &shown));
-        let distinct_names: BTreeSet<_> = names.iter().map(|(name, _)| name).collect();
-        assert_eq!(distinct_names.len(), names.len(), "\n{}", self.screen);
-        let shown_keys: Vec<_> = names.iter().map(|(_, key)| *key).collect();
-        let has_free_row = lines.len() + continuation.len() < 2;
-        assert!(!has_free_row || shown_keys.len() == self.keys().len(), "\n{}", self.screen);
-        self.check_band_title(&title, &shown_keys, groups.len());
-        Some(["one group", "two groups", "more groups"][groups.len().min(3) - 1])
-    }
-
-    /// Checks the values in the band's rows, and returns their keys, each with its name on the screen.
-    fn band_keys(&self, lines: &[&[String]], groups: &[Vec<u64>]) -> Vec<(String, &'a str)> {
-        let mut columns = BTreeMap::<usize, (String, Vec<(u64, String)>)>::new();
-        let mut row_count = 0;
-        for (line, group) in lines.iter().zip(groups) {
-            let is_empty = text(line).ends_with("  empty");
-            assert_eq!(is_empty, self.stores[&group[0]].is_empty(), "\n{}", self.screen);
-            row_count += usize::from(!is_empty);
-            let is_start = |x: &usize| line[x - 2..*x] == [" ", " "] && line[*x] != " ";
-            for x in (2..line.len()).filter(is_start).filter(|_| !is_empty) {
-                let cell = text(&line[x..]);
-                let cell = cell.split("  ").next().unwrap();
-                let missing = || (cell.strip_prefix("no ").expect(&self.screen), "not set");
-                let (name, value) = cell.split_once('=').unwrap_or_else(missing);
-                let column = columns.entry(x).or_insert((name.to_owned(), Vec::new()));
-                assert_eq!(column.0, name, "\n{}", self.screen);
-                column.1.push((group[0], value.to_owned()));
-            }
-        }
-        assert!(columns.values().all(|it| it.1.len() == row_count), "\n{}", self.screen);
-        let keys: Vec<_> = columns
-            .values()
-            .map(|(name, shown)| (name.clone(), self.key_with(name, shown)))
-            .collect();
-        let identified = keys.iter().filter(|(name, _)| !has_checksum(name));
-        assert!(identified.map(|(_, key)| key).is_sorted(), "\n{}", self.screen);
-        keys
-    }
-
-    fn check_band_title(&self, title: &str, shown_keys: &[&str], group_count: usize) {
-        let keys = self.keys();
-        let differing_count = keys.iter().filter(|key| self.differs(key)).count();
-        let hidden_count = keys.len() - shown_keys.len();
-        assert!(keys.is_empty() || !shown_keys.is_empty(), "\n{}", self.screen);
-        assert!(
-            differing_count == 0 || shown_keys.iter().any(|key| self.differs(key)),
-            "\n{}",
-            self.screen
-        );
-        assert_eq!(title.contains("[K]"), hidden_count > 0 || group_count > 2, "\n{}", self.screen);
-        let mut down = Vec::new();
-        for part in title.trim_matches(['-', ' ']).split(", ").filter(|part| !part.is_empty()) {
-            let (first, rest) = part.split_once(' ').expect(&self.screen);
-            let expected = match rest {
-                "down" => {
-                    down = self.servers(first);
-                    continue;
-                }
-                "[K]" => {
-                    assert_eq!(group_count.max(2), 2, "\n{}", self.screen);
-                    continue;
-                }
-                "key" | "keys" => keys.len(),
-                _ if rest.contains("differ") => differing_count,
-                _ if rest.starts_with("group") => group_count - 2,
-                _ => hidden_count,
-            };
-            assert_eq!(first.parse(), Ok(expected), "{part}\n{}", self.screen);
-        }
-        let real = self.cluster.nodes().filter(|node| !node.is_up()).map(|node| node.id().0);
-        assert_eq!(down, real.collect::<Vec<_>>(), "\n{}", self.screen);
-    }
-
-    /// Checks the strip, which starts at the last vertical line in the row of headings.
-    fn strip(&self, buffer: &Buffer) -> &'static str {
-        let rows: Vec<_> = buffer.area.rows().map(|row| cells(buffer, row)).collect();
-        let top = rows.iter().position(|row| text(row).starts_with("role")).expect(&self.screen);
-        let Some(edge) = rows[top].iter().rposition(|it| it == "│" || it == "|") else {
-            // On the projector, a long text covers the band.
-            assert!(!self.screen.contains(" Servers "), "\n{}", self.screen);
-            return "covered";
-        };
-        let heading = text(&rows[top][edge + 1..]);
-        let reference = self
-            .stores
-            .keys()
-            .rev()
-            .max_by_key(|id| self.cluster.node(NodeId(**id)).unwrap().applied_index());
-        let mut strip_rows = rows[top..].iter().take_while(|row| row[edge] == rows[top][edge]);
-        let has_pairs = strip_rows.any(|row| text(&row[edge..]).contains('='));
-        let mut columns = BTreeMap::<String, Vec<_>>::new();
-        for (&server, store) in &self.stores {
-            let row = rows[top..]
-                .iter()
-                .find(|row| text(&row[1..3]) == format!("s{server}"))
-                .expect(&self.screen);
-            let mut line = text(&row[edge + 1..]);
-            // The words for a missing key can take the column of the mark, and then only the underline is left.
-            let is_full =
-                line.ends_with(": not set") && row[edge + 1].starts_with(char::is_alphanumeric);
-            if is_full {
-                assert_eq!(row[row.len() - 1], "t", "\n{}", self.screen);
-            } else {
-                let differs = *store != self.stores[reference.unwrap()];
-                assert_eq!(row[edge + 1] != " ", differs, "\n{}", self.screen);
-                line = text(&row[edge + 2..]);
-            }
-            assert_eq!(line == "empty", store.is_empty(), "\n{}", self.screen);
-            let mut read = |name: &str, value: &str| {
-                let value = value.replace("New_", "New ").replace("not_set", "not set");
-                columns.entry(name.to_owned()).or_default().push((server, value));
-            };
-            if line.contains('=') || line.contains(": ") {
-                let mut line = line.replace("New ", "New_").replace(", ", "=not_set ");
-                line = line.replace(": not set", "=not_set").replace(": unset", "=not_set");
-                for word in line.split_whitespace().filter(|word| !["·", "."].contains(word)) {
-                    let (name, value) = word.split_once('=').expect(&self.screen);
-                    read(name, value);
-                }
-            } else if !store.is_empty() && !has_pairs {
-                read(heading.split(' ').next().unwrap(), &line);
-            }
-        }
-        let shown_keys: BTreeSet<_> =
-            columns.iter().map(|(name, shown)| self.key_with(name, shown)).collect();
-        assert_eq!(columns.len() + hidden_count(&heading), self.keys().len(), "\n{}", self.screen);
-        let hides_difference = self.keys().difference(&shown_keys).any(|key| self.differs(key));
-        assert!(
-            !hides_difference || shown_keys.iter().all(|key| self.differs(key)),
-            "{}",
-            self.screen
-        );
-        let admits_difference =
-            heading.contains('+') && (heading.contains("differ") || heading.contains(['≠', '!']));
-        assert_eq!(admits_difference, hides_difference, "\n{}", self.screen);
-        if shown_keys.is_empty() { "nothing" } else { "strip" }
-    }
 }
 
 pub fn pick<T: Copy>(rng: &mut SeededRng, items: &[T]) -> T {
@@ -425,11 +240,8 @@ pub fn check_frames(window: &mut TestWindow, rng: &mut SeededRng) -> [&'static s
     let (area, frame) = (window.layout().inner(Pane::Store), window.frame());
     let reader = Reader::new(window.view(), &frame);
     assert!(reader.screen.matches(" Store ").count() <= 1, "{}", reader.screen);
-    let in_frame = if view == "presenter" || area.is_empty() {
-        reader.band(&frame).unwrap_or_else(|| reader.strip(&frame))
-    } else {
-        reader.table(&frame, area)
-    };
+    assert!(!area.is_empty(), "\n{}", reader.screen);
+    let in_frame = reader.table(&frame, area);
 
     let area = Rect::new(0, 0, pick(rng, &[22, 28, 29, 38, 60]), pick(rng, &[3, 5, 8, 13]));
     let mut pane = Buffer::empty(area);
@@ -461,11 +273,7 @@ fn every_value_stands_at_the_servers_that_hold_it() {
             }
         }
     }
-    for form in ["servers", "groups", "rows", "strip"] {
+    for form in ["servers", "groups", "rows"] {
         assert!(counts.get(form) > Some(&50), "{counts:?}");
-    }
-    assert!(counts.get("covered") < Some(&20), "{counts:?}");
-    for form in ["one group", "two groups", "more groups"] {
-        assert!(counts.get(form) > Some(&30), "{counts:?}");
     }
 }

@@ -1,11 +1,9 @@
-//! A lost message is the subject of its frame, and choosing a message leaves the ring in view.
+//! A lost message is the subject of its frame, and so is a message that the user chooses.
 
 use super::random::{ACTIONS, pick, random_window, sending};
-use super::reader::{Line, line, marks, selected_row};
+use super::reader::{Subject, marks, now, selected_row, subject};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
-use crate::support::window::network::cards;
 use crate::support::window::scenarios::{SIZES, after};
 use granary::cluster::event::{Cause, EventId, Fact, Loss};
 use granary::cluster::{Action, ClusterEvent, EventBuffer};
@@ -18,14 +16,8 @@ use std::collections::BTreeSet;
 /// s1 and s4 have one other vote each, and their requests to s3 are in flight.
 const RIVALS: &str = "1 t 4 t 2 < 1 5 < 4";
 
-fn now(window: &mut TestWindow) -> String {
-    let lines = now_lines(&window.frame());
-    let without_store = lines.iter().filter_map(|line| line.split('│').next());
-    without_store.map(str::trim).collect::<Vec<_>>().join(" ")
-}
-
-fn lost_line(from: u64, to: u64, word: &str) -> Line {
-    Line { is_lost: true, ..Line::new(from, to, word) }
+fn lost(from: u64, to: u64, word: &str) -> Subject {
+    Subject { is_lost: true, ..Subject::new(from, to, word) }
 }
 
 fn all_events(window: &TestWindow) -> Vec<ClusterEvent> {
@@ -89,15 +81,15 @@ fn assert_panes_show_one_of(window: &mut TestWindow, losses: &[&ClusterEvent]) -
     let status = window.status_line();
     window.app.ui.status.clear();
     let shown = window.shown();
-    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
-    let on_line = losses.iter().find_map(|event| match event.fact {
-        Fact::Lost { from, to, kind, why, .. } if (from.0, to.0) == (line.from, line.to) => {
+    let lost = subject(window).unwrap_or_else(|| panic!("there is no subject:\n{shown}"));
+    let on_wire = losses.iter().find_map(|event| match event.fact {
+        Fact::Lost { from, to, kind, why, .. } if (from.0, to.0) == (lost.from, lost.to) => {
             Some((kind, why))
         }
         _ => None,
     });
-    let Some((kind, why)) = on_line.filter(|_| line.is_lost) else { panic!("{line:?}\n{shown}") };
-    let Line { from, to, .. } = line;
+    let Some((kind, why)) = on_wire.filter(|_| lost.is_lost) else { panic!("{lost:?}\n{shown}") };
+    let Subject { from, to, .. } = lost;
 
     let reason = match why {
         Loss::Dropped => "you dropped it".to_owned(),
@@ -153,7 +145,7 @@ fn every_pane_shows_the_message_that_was_lost() {
             if has_delivery {
                 let Cause::Message(number) = losses[0].cause else { continue };
                 let (from, to, _) = sending(&events, number);
-                let link = line(&mut window).map(|line| (line.from, line.to, line.is_lost));
+                let link = subject(&mut window).map(|it| (it.from, it.to, it.is_lost));
                 assert_eq!(link, Some((from, to, false)), "\n{}", window.shown());
                 continue;
             }
@@ -172,7 +164,7 @@ fn a_dropped_request_says_when_it_is_sent_again() {
     window.keys(RIVALS).keys("3 d d Esc d d").sees("dropped the vote request from s4 to s3");
     window.sees("s4 → s3 RequestVote");
     assert!(now(&mut window).contains("if only time passes, s4 sends it again in 3 ticks"));
-    assert_eq!(line(&mut window), Some(lost_line(4, 3, "vote?")));
+    assert_eq!(subject(&mut window), Some(lost(4, 3, "vote?")));
     window.keys("V").sees("lost because you dropped it").sees("if only time passes, s4 sends");
     window.sees("again in 3 ticks");
 
@@ -203,39 +195,39 @@ fn each_step_that_loses_a_retry_says_so() {
     window.keys(RIVALS).keys("3 i s s s");
     for candidate in [1, 4, 1, 4, 1, 4] {
         window.keys("e").sees(&format!("lost because the link from s{candidate} to s3 is cut"));
-        assert_eq!(line(&mut window), Some(lost_line(candidate, 3, "vote?")));
+        assert_eq!(subject(&mut window), Some(lost(candidate, 3, "vote?")));
     }
 }
 
 #[test]
-fn the_ring_shows_each_message_that_is_chosen_from_the_list() {
+fn the_wires_show_each_message_that_is_chosen_from_the_list() {
     for (servers, (width, height)) in (3..=9).flat_map(|it| SIZES.map(|size| (it, size))) {
         let mut window = after(servers, "elect s1 s3").sized(width, height);
-        let network = window.layout().inner(Pane::Network);
+        let rows = window.layout().inner(Pane::Logs);
         window.keys("Tab");
         for (from, to) in links_in_flight(&window) {
             window.sees(&format!("s{from}▸s{to}")).app.ui.status.clear();
-            assert_eq!(line(&mut window), Some(Line::new(from, to, "vote?")));
+            assert_eq!(subject(&mut window), Some(Subject::new(from, to, "vote?")));
             window.keys("Down");
         }
-        assert_eq!(window.layout().inner(Pane::Network), network);
+        assert_eq!(window.layout().inner(Pane::Logs), rows);
     }
 }
 
 #[test]
-fn the_ring_stays_while_a_sender_is_chosen() {
+fn the_rows_stay_while_a_sender_is_chosen() {
     for servers in 3..=9 {
         let mut window = after(servers, "elect all");
         window.keys("2 <").sees(&format!("s{servers}▸s2 vote request"));
-        assert_eq!(cards(&mut window).len() as u64, servers);
+        assert_eq!(window.rows().names().count() as u64, servers);
     }
 }
 
 #[test]
-fn the_list_beside_the_ring_takes_clicks_and_shows_what_the_next_drop_takes() {
+fn the_list_of_messages_takes_clicks_and_shows_what_the_next_drop_takes() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 4 t 3 d").click_on("s4▸s2");
-    assert_eq!(line(&mut window), Some(Line::new(4, 2, "vote?")));
+    assert_eq!(subject(&mut window), Some(Subject::new(4, 2, "vote?")));
     window.click_on("s1▸s3").keys("d").sees("s1 → s3 RequestVote").sees("s4▸s3 vote request");
 }
 
@@ -243,7 +235,7 @@ fn the_list_beside_the_ring_takes_clicks_and_shows_what_the_next_drop_takes() {
 fn a_lost_message_that_is_chosen_from_the_list_is_the_subject() {
     let mut window = after(4, "elect s2");
     window.keys("4 i Tab End");
-    assert_eq!(line(&mut window), Some(lost_line(2, 4, "vote?")));
+    assert_eq!(subject(&mut window), Some(lost(2, 4, "vote?")));
     assert!(selected_row(&mut window).contains("to s4 is lost"), "{}", window.shown());
 }
 

@@ -1,4 +1,4 @@
-//! A frame has one subject, and Network, Logs, Now and Why all show that one.
+//! A frame has one subject, and the wires, the logs, Now and Why all show that one.
 
 mod losses;
 mod pages;

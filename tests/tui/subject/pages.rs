@@ -1,6 +1,6 @@
 //! On a page, the panes show what the page points at.
 
-use super::reader::{Line, Picture, line, marks};
+use super::reader::{Subject, marks, subject};
 use crate::support::window::TestWindow;
 use granary::session::{Page, all_shipped};
 
@@ -26,7 +26,7 @@ fn page_text(window: &TestWindow) -> String {
 
 #[test]
 fn every_page_of_every_lesson_and_figure_has_one_subject() {
-    let mut line_count = 0;
+    let mut subject_count = 0;
     for name in all_shipped().map(|play| play.name) {
         if !name.starts_with("lessons/") && !name.starts_with("figure-") {
             continue;
@@ -36,11 +36,9 @@ fn every_page_of_every_lesson_and_figure_has_one_subject() {
             let shown = window.keys("PgDn").shown();
             let text = page_text(&window);
             let marked: Vec<_> = marks(&mut window).into_iter().map(|(server, _)| server).collect();
-            let line = Picture::of(&mut window).map_or(Ok(None), |picture| picture.line());
-            let line = line.unwrap_or_else(|fault| panic!("{fault}:\n{shown}"));
             let is_named = |server: &u64| text.contains(&format!("s{server}"));
-            if let Some(Line { from, to, .. }) = line {
-                line_count += 1;
+            if let Some(Subject { from, to, .. }) = subject(&mut window) {
+                subject_count += 1;
                 assert!([from, to].iter().any(is_named), "{shown}");
                 assert!(marked.iter().all(|server| [from, to].contains(server)), "{shown}");
             } else if !marked.is_empty() {
@@ -52,14 +50,14 @@ fn every_page_of_every_lesson_and_figure_has_one_subject() {
             }
         }
     }
-    assert!(line_count >= 15, "{line_count}");
+    assert!(subject_count >= 15, "{subject_count}");
 }
 
 #[test]
 fn pages_about_votes_mark_the_last_entries_and_no_consistency_check() {
     let mut window = at_page("lessons/who-may-win", "Now s3 asks.");
-    assert_eq!(line(&mut window), Some(Line::new(3, 1, "vote?")));
-    assert_eq!(marks(&mut window), [(1, Some(3)), (3, Some(2))]);
+    assert_eq!(subject(&mut window), Some(Subject::new(3, 1, "vote?")));
+    assert_eq!(marks(&mut window), [(1, 3), (3, 2)]);
     for (play, words) in [
         ("lessons/who-may-win", "A server votes only for a log"),
         ("lessons/who-may-win", "This protects"),
@@ -86,10 +84,11 @@ fn a_question_keeps_the_subject_of_the_page_before_it() {
          answer \"Yes.\"",
     );
     window.press_until("PgDn", |window| page_text(window).contains("Select"));
-    assert_eq!(marks(&mut window).len(), 3, "{}", window.shown());
+    let comparison = window.picture().comparison.expect("a repair is under way");
+    assert_eq!(comparison.marks.len(), 3, "{}", window.shown());
     for is_question in [false, true] {
         assert_eq!(window.keys("PgDn").is_at_question(), is_question);
-        assert_eq!(marks(&mut window), [(1, Some(3)), (2, Some(3))], "\n{}", window.shown());
-        assert_eq!(line(&mut window), Some(Line::new(1, 2, "append #4")));
+        assert_eq!(marks(&mut window), [(1, 3), (2, 3)], "\n{}", window.shown());
+        assert_eq!(subject(&mut window), Some(Subject::new(1, 2, "#4")));
     }
 }

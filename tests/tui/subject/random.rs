@@ -1,17 +1,18 @@
 //! Steps through random runs with `e` and `J`, and compares every pane with the message that was really delivered.
 
-use super::reader::{Line, Picture, line, marks, selected_row, selected_tick};
+use super::reader::{Subject, marks, now, selected_row, selected_tick, subject};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{Cause, EventId, Fact, MessageSummary};
+use granary::ids::{Index, NodeId};
 use granary::node::Event;
 use granary::node::event::{AppendDenial, PrevoteDenial, VoteDenial};
 use granary::rng::{Purpose, SeededRng};
-use granary::transport::{AppendOutcome, MessageKind, MessageNumber};
+use granary::transport::{AppendOutcome, MessageNumber};
 use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::{Ink, Part};
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
 
@@ -56,25 +57,26 @@ impl Delivery {
     }
 
     fn has_word(&self, word: &str) -> bool {
-        let starts: &[&str] = match self.summary.kind() {
-            MessageKind::Vote => &["vote?"],
-            MessageKind::PreVote => &["pre-vote?", "pre?"],
-            MessageKind::Append => {
-                let MessageSummary::Append { prev, .. } = self.summary else { return false };
-                let first = word.trim_start_matches("append ").split(['-', ' ']).next();
-                return word == "append" || first == Some(&format!("#{}", prev.index.0 + 1));
+        match self.summary {
+            MessageSummary::Append { prev, count: 0, .. } => {
+                ["heartbeat", "beat", "check", &format!("check #{}", prev.index)].contains(&word)
             }
-            MessageKind::Heartbeat => &["heartbeat", "beat"],
-            MessageKind::Snapshot => &["snapshot", "snap"],
-            MessageKind::SnapshotReply => &["snapshot: ok", "ok"],
-            MessageKind::AppendReply if self.summary.is_yes() == Some(true) => {
-                &["append: ok", "ok"]
+            MessageSummary::Append { prev, count: 1, .. } => {
+                word == format!("#{}", prev.index.0 + 1)
             }
-            MessageKind::AppendReply => &["append: no", "no"],
-            _ if self.summary.is_yes() == Some(true) => &["vote: yes", "pre-vote: yes", "yes"],
-            _ => &["vote: no", "pre-vote: no", "no"],
-        };
-        starts.iter().any(|start| word.starts_with(start))
+            MessageSummary::Append { prev, count, .. } => {
+                word == format!("#{}-{}", prev.index.0 + 1, prev.index.0 + count)
+            }
+            MessageSummary::AppendReply {
+                outcome: AppendOutcome::Accepted { match_index },
+                ..
+            } => ["ok", &format!("has #{match_index}")].contains(&word),
+            MessageSummary::Vote(_) => word == "vote?",
+            MessageSummary::PreVote(_) => ["pre-vote?", "pre?"].contains(&word),
+            MessageSummary::Snapshot(_) => ["snapshot", "snap"].contains(&word),
+            MessageSummary::SnapshotReply(_) => word == "ok",
+            _ => word == if self.summary.is_yes() == Some(true) { "yes" } else { "no" },
+        }
     }
 
     /// The indexes that were compared in the sender's log and in the receiver's.
@@ -143,37 +145,39 @@ pub fn random_window(seed: u64, servers: u64, rng: &mut SeededRng) -> TestWindow
 fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     let Delivery { from, to, .. } = *delivery;
     let shown = window.shown();
-    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
+    let subject = subject(window).unwrap_or_else(|| panic!("there is no subject:\n{shown}"));
     assert!(
-        (line.from, line.to, line.is_lost) == (from, to, delivery.is_lost)
-            && delivery.has_word(&line.word),
-        "{line:?}\n{shown}"
+        (subject.from, subject.to, subject.is_lost) == (from, to, delivery.is_lost)
+            && delivery.has_word(&subject.word),
+        "{subject:?}\n{shown}"
     );
     if delivery.is_lost {
         assert_eq!(marks(window), [], "\n{shown}");
         assert!(selected_row(window).contains(" lost"), "{shown}");
         return;
     }
-    let picture = Picture::of(window).expect("it has a line");
-    let reply_count = usize::from(!delivery.summary.kind().name().contains("reply"));
-    assert!(picture.label_count() <= reply_count, "{shown}");
 
     // With nine servers at 80x24, Now has room for the decision but not for the title.
-    let now = now_lines(&window.frame()).join("\n");
+    let now = now(window);
     let is_cramped = window.size == (80, 24) && window.view().node_count() == 9;
     let has_title = now.contains(&format!("s{from} → s{to} "));
     let names_other_link = now.replace(&format!("s{to} → s{from} "), "").contains(" → s");
-    assert!(has_title || (is_cramped && !now.trim().is_empty() && !names_other_link), "{shown}");
+    assert!(has_title || (is_cramped && !now.is_empty() && !names_other_link), "{shown}");
 
     let marks = marks(window);
     let compared = delivery.compared().map(|[sender, receiver]| [(from, sender), (to, receiver)]);
-    for (server, index) in &marks {
-        let is_compared = |index| compared.is_some_and(|it| it.contains(&(*server, index)));
-        let is_right = index.is_none_or(|index| is_compared(index) || delivery.may_mark(index));
-        assert!([from, to].contains(server) && is_right, "{marks:?}\n{shown}");
+    for &(server, index) in &marks {
+        let is_compared = compared.is_some_and(|it| it.contains(&(server, index)));
+        let is_right = is_compared || delivery.may_mark(index);
+        assert!([from, to].contains(&server) && is_right, "{marks:?}\n{shown}");
     }
-    if compared.is_some_and(|[_, (_, index)]| index > 0) {
-        assert!(marks.iter().any(|(server, _)| *server == to), "{marks:?}\n{shown}");
+    if let Some([_, (_, index @ 1..)]) = compared {
+        let log = window.view().node(NodeId(to)).expect("it exists").log();
+        if log.last_index() < Index(index) {
+            window.sees(&format!("has no #{index}"));
+        } else {
+            assert!(marks.contains(&(to, index)), "{marks:?}\n{shown}");
+        }
     }
 
     let row = selected_row(window);
@@ -192,7 +196,7 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
         let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
         let mut window = random_window(seed, 2 + seed % 8, &mut rng);
         let servers = window.view().node_count() as u64;
-        let mut areas: Option<[Rect; 3]> = None;
+        let mut areas: Option<[Rect; 2]> = None;
         for _ in 0..STEPS {
             let server = rng.range(1..=servers);
             if rng.percent(10) {
@@ -210,7 +214,7 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
             kinds.insert(delivery.summary.kind().name());
 
             let layout = window.layout();
-            let current = [Pane::Logs, Pane::Network, Pane::Why].map(|pane| layout.inner(pane));
+            let current = [Pane::Logs, Pane::Why].map(|pane| layout.inner(pane));
             assert_eq!(*areas.get_or_insert(current), current, "\n{}", window.shown());
         }
     }
@@ -218,8 +222,8 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
 }
 
 #[test]
-fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
-    for servers in 2..=9 {
+fn a_delivery_on_any_link_stands_out_on_the_ring_and_has_its_word_on_the_wires() {
+    for servers in [2, 3, 5, 9] {
         let links = (1..=servers).flat_map(|from| (1..=servers).map(move |to| (from, to)));
         for (from, to) in links.filter(|(from, to)| from != to) {
             for split in [String::new(), format!("split {from}{to}")] {
@@ -228,39 +232,18 @@ fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
                 }
                 let mut window = after(servers, &split);
                 window.line(&format!("elect s{from}")).keys(&format!("{to} < {from}"));
-                let scenes = [None, Some("scene=overview"), Some("scene=election")];
-                for (size, scene) in
-                    SIZES.iter().flat_map(|size| scenes.map(|scene| (*size, scene)))
-                {
+                for size in [(80, 24), (120, 30), (200, 50)] {
                     window.size = size;
-                    let view = scene.map_or(String::new(), |scene| format!("large {scene}"));
-                    window.app.restore_focus(&format!("s{to} newest {view} Logs"));
-                    window.app.ui.status.clear();
-                    let (width, height) = size;
-                    let picture = match scene {
-                        None => Picture::of(&mut window),
-                        Some("scene=overview") => {
-                            let top = 1 + window.position_of(&format!("s{servers}  ")).1;
-                            Picture::within(
-                                &mut window,
-                                Rect::new(0, top, width / 2, height - 1 - top),
-                            )
-                        }
-                        Some(_) => {
-                            let ring_width = width - (width * 2 / 5).min(64);
-                            Picture::within(&mut window, Rect::new(0, 1, ring_width, height - 2))
-                        }
-                    };
-                    let shown = window.shown();
-                    let picture = picture.unwrap_or_else(|| panic!("a card is missing:\n{shown}"));
-                    assert_eq!(picture.line(), Ok(Some(Line::new(from, to, "vote?"))), "\n{shown}");
-                    // The region of two servers may have no room beside the line, and a full ring only for a letter.
-                    let reply = if servers > 7 && height == 24 { "y" } else { "yes" };
-                    assert!(
-                        picture.text().contains(reply) || !split.is_empty(),
-                        "no reply:\n{shown}"
-                    );
+                    assert_eq!(subject(&mut window), Some(Subject::new(from, to, "vote?")));
+                    window.sees("voteGranted true");
                 }
+                let area = window.keys("v").layout().inner(Pane::Ring);
+                let view = window.app.view();
+                let labels = view.place_ring(&view.window_picture(), area).expect("it fits").labels;
+                let mut chosen = labels
+                    .iter()
+                    .filter(|it| matches!(it.part, Part::Message(_)) && it.ink == Ink::Subject);
+                assert!(chosen.next().is_some() && chosen.next().is_none(), "{}", window.shown());
             }
         }
     }

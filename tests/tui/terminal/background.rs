@@ -42,8 +42,10 @@ fn the_theme_follows_the_background_that_the_terminal_reports() {
 
 #[test]
 fn a_late_reply_in_pieces_is_not_read_as_keys() {
-    let shown =
-        |pty: &Pty| pty.shown().lines().map(|line| line.trim_end().to_owned()).collect::<Vec<_>>();
+    // A theme that does not know the background marks the selected server with a sign instead of a colour.
+    let shown = |pty: &Pty| {
+        pty.shown().lines().map(|line| line.trim_end().replace('*', " ")).collect::<Vec<_>>()
+    };
     // The pauses are the stimulus. The program waits 200 ms for each piece and 10 s in all, so an attempt counts only if
     // this test was that punctual.
     let (mut pty, before) = wait_for("an attempt with punctual pieces", || {

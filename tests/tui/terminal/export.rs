@@ -40,7 +40,8 @@ fn trimmed(frame: &str) -> Vec<String> {
 
 #[test]
 fn the_command_printed_on_exit_restores_the_same_frame() {
-    let mut pty = Pty::opened(&["--color", "never"]);
+    // `e` moves the rows together, which is no part of the run. Seven are that close anyway.
+    let mut pty = Pty::opened(&["--color", "never", "--nodes", "7"]);
     pty.press("t");
     pty.press("sss");
     pty.wait_for_tick(3);
@@ -391,5 +392,8 @@ fn a_tilde_stands_for_the_home_folder_when_saving_and_opening() {
     assert!(home.path().join("my run.play").is_file());
     std::fs::write(home.path().join("other.play"), "cluster 2").expect("it can be written");
     pty.press(":open ~/other.play\r");
-    pty.wait_for("2 of 2");
+    pty.wait_until("a cluster of two", |screen| {
+        let shown = screen.contents();
+        shown.contains("s2 follower") && !shown.contains("s3 follower")
+    });
 }

@@ -1,7 +1,7 @@
 //! The session journal: `--last` restores a session, whenever and however it ended.
 
 use crate::support::environment::temp_folder;
-use crate::support::look::{ClockState, ShownClock, shows_clock};
+use crate::support::look::{ClockState, ShownClock, server_row, shows_clock};
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::frontends::terminal::session_files::RunFiles;
@@ -42,7 +42,8 @@ const KEYS: [&str; 26] = [
 ];
 /// A screen on which every pane has room.
 const SIZE: (u16, u16) = (160, 50);
-const COLUMNS_BEFORE_LOG: usize = 29;
+/// From a server's role to the end of its timer.
+const COLUMNS_BEFORE_LOG: usize = 31;
 /// The default number of sessions; `GRANARY_SESSIONS` overrides it.
 const SESSIONS: u64 = 10;
 
@@ -80,8 +81,7 @@ fn shows_same_run(killed: &str, restored: &str) -> bool {
 
 fn header_and_servers(frame: &str) -> Vec<String> {
     let lines = run_dependent_lines(frame);
-    let table = lines.iter().take_while(|line| !line.contains(" Network "));
-    let rows = table.filter(|line| line.chars().nth(1) == Some('s'));
+    let rows = (1..=5).filter_map(|server| server_row(frame, server));
     let servers = rows.map(|row| row.chars().take(COLUMNS_BEFORE_LOG).collect());
     lines.iter().take(1).cloned().chain(servers).collect()
 }

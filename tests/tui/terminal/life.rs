@@ -75,7 +75,7 @@ pub const SITUATIONS: &[(&str, Open)] = &[
     ("a dialog open at full speed", || with_open(running("max"), "?", "Help")),
     ("a long statement under way", || {
         let line = format!(":{}\r", ["tick 1000000"; 100].join(";"));
-        with_open(Pty::opened(&[]), &line, "s2 leads term 1")
+        with_open(Pty::opened(&[]), &line, "s2 LEADER")
     }),
 ];
 

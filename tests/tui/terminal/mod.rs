@@ -12,7 +12,9 @@ mod reload;
 mod results;
 mod saving;
 
-use crate::support::look::{ClockState, MARK, ShownClock, shows_clock, shows_tick, without_margin};
+use crate::support::look::{
+    ClockState, MARK, ShownClock, server_row, server_status, shows_clock, shows_tick,
+};
 use crate::support::pty;
 use crate::support::pty::Pty;
 use crate::support::terminal_emulator::emulate;
@@ -73,7 +75,7 @@ fn the_cursor_is_at_the_caret_of_a_text_field_and_hidden_otherwise() {
 fn the_hidden_cursor_is_on_the_selected_row_of_a_list() {
     let start = ["--do", "elect s1; settle; elect s2"];
     for (options, marker) in [(&[][..], MARK), (&["--ascii"], '>')] {
-        for (keys, heading) in [("L", "Lessons"), ("!", "Rules"), ("A", "s1"), ("\t", "Network")] {
+        for (keys, heading) in [("L", "Lessons"), ("!", "Rules"), ("A", "s1"), ("\t", "Messages")] {
             let mut pty = Pty::opened(&[&start, options].concat());
             pty.press(keys);
             pty.wait_for(heading);
@@ -255,58 +257,56 @@ fn the_window_still_responds_after_a_paste_of_several_megabytes() {
     assert_eq!(pty.end().code, 0);
 }
 
-/// The row of a node on the screen.
-fn row_of(screen: &vt100::Screen, node: &str) -> String {
-    let shown = screen.contents();
-    let mut rows = shown.lines().map(without_margin);
-    rows.find(|line| line.starts_with(node)).unwrap_or("").to_owned()
+fn row_of(screen: &vt100::Screen, server: u64) -> String {
+    server_row(&screen.contents(), server).unwrap_or_default().to_owned()
 }
 
-/// The number of the leader that the header names, if it is s3, s4 or s5.
-fn new_leader(screen: &vt100::Screen) -> Option<char> {
-    let header = screen.rows(0, 80).next()?;
-    ['3', '4', '5'].into_iter().find(|number| header.contains(&format!("s{number} leads")))
+fn status_of(screen: &vt100::Screen, server: u64) -> String {
+    server_status(&screen.contents(), server)
+}
+
+/// The leader, if it is s3, s4 or s5.
+fn new_leader(screen: &vt100::Screen) -> Option<u64> {
+    (3..=5).find(|server| status_of(screen, *server).starts_with("LEADER"))
 }
 
 #[test]
 fn the_introductory_tour_works_as_documented() {
     // The documented steps, at eight times the speed.
     let mut pty = Pty::opened(&["--speed", "x8"]);
-    pty.wait_until("a follower", |screen| row_of(screen, "s5").contains("follower"));
+    pty.wait_until("a follower", |screen| status_of(screen, 5) == "follower 0");
     pty.press(" ");
-    pty.wait_for("s2 leads term 1");
+    pty.wait_for("s2 LEADER");
     pty.press(" ");
     pty.wait_for_clock(ClockState::Paused);
     pty.press("cx 5\r");
-    pty.wait_until("entry 2 of its log", |screen| row_of(screen, "s2").contains("1  x=5"));
+    pty.wait_until("entry 2 of its log", |screen| row_of(screen, 2).contains("x=5"));
     for _ in 0..6 {
         pty.press("s");
     }
-    pty.wait_until("committed and applied", |screen| row_of(screen, "s2").contains("1✓ x=5"));
+    pty.wait_until("committed and applied", |screen| row_of(screen, 2).contains("x=5 ✓"));
     pty.press("p12|345\r");
-    pty.wait_for("s2 minority, 2 of 5");
+    pty.wait_until("s2 is in a minority", |screen| status_of(screen, 2) == "LEADER 1 cut off");
     pty.press("cx 6\r");
-    pty.wait_until("entry 3 gets no check mark", |screen| row_of(screen, "s2").contains("1  x=6"));
+    pty.wait_until("entry 3 gets no check mark", |screen| {
+        row_of(screen, 2).split_once('✓').is_some_and(|(_, rest)| rest.contains("x=6"))
+    });
     pty.press(" ");
     pty.wait_until("one of the other three leads", |screen| new_leader(screen).is_some());
     pty.press(" H");
-    pty.wait_for("5 of 5 connected");
+    pty.wait_until("the split is gone", |screen| !screen.contents().contains("network split"));
     pty.press(" ");
     pty.wait_until("s2 steps down and gives up its entry 3", |screen| {
-        row_of(screen, "s2").contains("follower      2")
-            && row_of(screen, "s2").contains("x=6 (#3) deleted")
+        status_of(screen, 2) == "follower 2" && screen.contents().contains("deleted x=6")
     });
     let leader = new_leader(pty.screen()).expect("it leads");
     pty.press(&format!("{leader}x"));
-    let name = format!("s{leader}");
-    pty.wait_until("killed", |screen| row_of(screen, &name).contains("DOWN"));
+    pty.wait_until("killed", |screen| status_of(screen, leader).starts_with("down"));
     pty.wait_until("again somebody else leads", |screen| {
-        new_leader(screen).is_some_and(|other| other != leader)
-            || screen.contents().contains("s1 leads")
-            || screen.contents().contains("s2 leads")
+        (1..=5).any(|server| status_of(screen, server).starts_with("LEADER"))
     });
     pty.press("r");
-    pty.wait_until("it follows", |screen| row_of(screen, &name).contains("follower"));
+    pty.wait_until("it follows", |screen| status_of(screen, leader).starts_with("follower"));
     pty.press("?");
     pty.wait_for("Help");
     pty.press("\x03");
@@ -324,7 +324,9 @@ fn at_full_speed_keys_work_and_ctrl_c_or_sigterm_ends_the_program() {
     };
     let mut pty = running();
     pty.press("1x");
-    pty.wait_until("a key counts while ticks pass", |screen| row_of(screen, "s1").contains("DOWN"));
+    pty.wait_until("a key counts while ticks pass", |screen| {
+        status_of(screen, 1).starts_with("down")
+    });
     pty.press("?");
     pty.wait_for("Help");
     pty.press("\x03");
@@ -341,7 +343,7 @@ fn esc_stops_a_long_statement_and_q_quits_during_one() {
     let mut pty = Pty::opened(&[]);
     let line = format!(":{}\r", ["tick 1000000"; 100].join(";"));
     pty.press(&line);
-    pty.wait_for("s2 leads term 1");
+    pty.wait_for("s2 LEADER");
     pty.press("\x1b");
     pty.wait_for("stopped");
     pty.press(&line);
@@ -375,9 +377,9 @@ fn a_play_opens_paused_and_goes_from_text_to_text() {
 #[test]
 fn statements_given_with_do_can_be_stepped_through_like_a_play() {
     let mut pty = Pty::opened(&["--do", "elect s3; settle", "--at", "start"]);
-    pty.wait_for("no leader");
+    pty.wait_for("s3 follower");
     pty.press("..");
-    pty.wait_for("s3 leads term 1");
+    pty.wait_for("s3 LEADER");
     pty.press("q");
     assert_eq!(pty.end().code, 0);
 }
@@ -387,7 +389,7 @@ fn statements_given_with_do_can_be_stepped_through_like_a_play() {
 fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     let mut pty = Pty::opened(&["--speed", "max"]);
     pty.press(" ");
-    pty.wait_for("leads term");
+    pty.wait_for("LEADER");
     pty.press(" ");
     pty.wait_for_clock(ClockState::Paused);
     pty.press("?");

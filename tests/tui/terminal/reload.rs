@@ -1,7 +1,7 @@
 //! Reloading the open play when its file is saved, in the ways that editors save.
 
 use crate::support::cli::Folder;
-use crate::support::look::{ClockState, ShownClock, shows_tick};
+use crate::support::look::{ClockState, shows_tick};
 use crate::support::pty::{PROGRAM, Pty};
 use std::fs;
 
@@ -127,11 +127,17 @@ fn a_play_from_the_prompt_reloads_in_the_presenter_view_and_spares_a_typed_line(
     let folder = Folder::with(&[(FILE, PLAY.as_bytes())]);
     let line = format!(":open {}\r", folder.path_string("Größe 2"));
     let mut editor = EditedPlay { pty: start(&folder, &[]), folder };
-    editor.press(&line).sees(&["Press n"]).press("nV:cra").sees(&["1 of 3", ":cra"]);
+    editor
+        .press(&line)
+        .sees(&["Press n"])
+        .press("nV")
+        .sees(&["1 of 3"])
+        .press(":cra")
+        .sees(&[":cra"]);
     // Give the window time to reload, which it must not do yet. Any longer pause works too.
     editor.save(&PLAY.replace("Ash", "Aspen")).pty.read_for(std::time::Duration::from_secs(1));
     editor.press("sh").sees(&[":crash"]).press("\x1b").sees(&["Aspen.", "reloaded"]);
-    assert_eq!(ShownClock::read(&editor.pty.shown()), None, "{}", editor.pty.shown());
+    assert!(!editor.pty.shown().contains("─ Why "), "it still presents:\n{}", editor.pty.shown());
 }
 
 #[test]

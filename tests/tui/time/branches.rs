@@ -149,7 +149,7 @@ fn branches_say_who_leads_at_their_end() {
 fn a_branch_is_drawn_joined_to_its_parent() {
     let mut window = after(5, "elect s1; settle; tick 10; crash s1; tick 10");
     window.keys("u").line("heal").keys("B");
-    let (column, row) = window.position_of("└");
+    let (column, row) = window.position_of("└●");
     let above =
         |window: &mut TestWindow, up| window.frame()[(column, row - up)].symbol().to_owned();
     assert_eq!(above(&mut window, 1), "│");

@@ -7,6 +7,8 @@ use crate::support::window::frame_text::text;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::{after, chaos};
 use granary::tui::toolkit::input::Input;
+use granary::tui::toolkit::picture::placed::Part;
+use ratatui::buffer::Buffer;
 use std::collections::BTreeMap;
 
 pub fn running(line: &str, keys: &str) -> LiveWindow {
@@ -28,30 +30,27 @@ pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
     window.tick() - start
 }
 
+/// The column of a message's label on the wire of s5.
+pub fn column_on_wire_of_s5(frame: &Buffer, label: &str) -> Option<usize> {
+    let shown = text(frame);
+    let (wire, _) = shown.lines().find_map(|line| line.split_once("s5 follower"))?;
+    Some(wire.split_once(label)?.0.chars().count())
+}
+
 #[test]
-fn a_vote_request_travels_along_its_link_during_one_tick() {
-    // Zoomed in, the link is long enough for a new place in most frames.
-    let mut window = running("tick 12", "\tz");
+fn a_vote_request_travels_along_its_wire_during_one_tick() {
+    let mut window = running("tick 12", "");
     window.run_for(SECOND * 99 / 100);
     assert_eq!(window.tick(), 12);
-    let column_on_the_way_to_s5 = |(_, frame): &(u64, _)| {
-        let shown = text(frame);
-        shown
-            .lines()
-            .skip_while(|line| !line.contains("● s5"))
-            .nth(2)?
-            .chars()
-            .position(|sign| sign == '?')
-    };
     // The first frames are those of the paused window.
-    let frames = &window.0.device.frames[3..];
+    let frames = &window.0.device.frames[2..];
     let mut columns: Vec<_> = frames
         .iter()
-        .map(|frame| column_on_the_way_to_s5(frame).expect("it never vanishes"))
+        .map(|(_, frame)| column_on_wire_of_s5(frame, "vote?").expect("it never vanishes"))
         .collect();
-    assert!((28..=31).contains(&columns.len()), "{} frames in a second", columns.len());
+    assert!((28..=32).contains(&columns.len()), "{} frames in a second", columns.len());
     columns.dedup();
-    assert!(columns.len() >= 10 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
+    assert!(columns.len() >= 3 && columns.is_sorted(), "{columns:?}");
 }
 
 #[test]
@@ -83,7 +82,7 @@ fn after_ten_slow_ticks_the_clock_keeps_its_speed_until_there_is_a_leader() {
     let mut window = running("set delay 7; clock all 0.1; elect s1", "");
     assert_eq!(slow_ticks(&mut window), 10);
     window.run_for(2 * SECOND);
-    assert!(window.shown().contains("s1 leads"), "{}", window.shown());
+    assert!(window.shown().contains("s1 LEADER"), "{}", window.shown());
     window.press("2t").run_for(SECOND / 10);
     assert_eq!(slow_ticks(&mut window), 10);
 }
@@ -111,7 +110,7 @@ fn without_motion_or_at_speed_there_is_one_frame_per_tick() {
 
 #[test]
 fn a_frame_between_ticks_is_the_same_as_one_that_is_drawn_whole() {
-    for keys in ["", "V", "\tz"] {
+    for keys in ["", "V", "v", "\tz"] {
         let mut window = running("tick 12", keys);
         for _ in 0..20 {
             window.0.device.now.set(window.now() + SECOND / 23);
@@ -123,11 +122,14 @@ fn a_frame_between_ticks_is_the_same_as_one_that_is_drawn_whole() {
 }
 
 #[test]
-fn nothing_is_drawn_between_ticks_while_network_is_hidden() {
-    let mut window = running("elect s1; settle", "z");
-    window.0.device.frames.clear();
-    window.run_for(2 * SECOND);
-    assert_eq!(window.0.device.frames.len() as u64, window.tick());
+fn nothing_is_drawn_between_ticks_unless_a_message_is_in_view() {
+    // The help covers the rows, and the second cluster sends nothing.
+    for (line, keys) in [("elect s1; settle", "?"), ("", "")] {
+        let mut window = running(line, "");
+        window.press(keys).0.device.frames.clear();
+        window.run_for(2 * SECOND);
+        assert_eq!(window.0.device.frames.len() as u64, window.tick(), "after {keys:?}");
+    }
 }
 
 #[test]
@@ -139,13 +141,17 @@ fn a_paused_window_sleeps_and_shows_the_still_frame() {
 }
 
 #[test]
-fn a_heartbeat_and_its_acceptance_are_dots_and_an_acknowledgement_is_a_chip() {
-    let has_trail =
-        |window: &mut TestWindow| window.shown().contains(|sign| ('⠁'..='⣿').contains(&sign));
+fn a_heartbeat_and_its_acceptance_have_no_label_and_an_acknowledgement_has_one() {
+    let labels = |window: &mut TestWindow| -> Vec<String> {
+        let numbers: Vec<_> = window.view().messages_in_flight().map(|it| it.number).collect();
+        numbers.into_iter().map(|number| window.text_of(Part::Message(number))).collect()
+    };
+    let is_bare = |label: &String| label.chars().count() == 1;
     let mut window = after(3, "elect s1; settle; heartbeat s1");
-    assert!(!has_trail(window.sees("•")));
-    assert!(!has_trail(window.line("deliver s1->* all").misses("•").sees("·").misses("has #1")));
-    assert!(has_trail(window.line("settle; submit set x 1; deliver s1->* all").sees("has #2")));
+    for labels in [labels(&mut window), labels(window.line("deliver s1->* all"))] {
+        assert!(labels.len() == 2 && labels.iter().all(is_bare), "{labels:?}");
+    }
+    window.line("settle; submit set x 1; deliver s1->* all").sees("has #2");
 }
 
 /// The event loop groups only the end of a long feed, and a printed frame all of it.

@@ -1,10 +1,9 @@
 //! What matters is slow: under the running clock, after a step by hand, and on the way to a play's next text.
 
-use super::motion::{running, slow_ticks};
+use super::motion::{column_on_wire_of_s5, running, slow_ticks};
 use crate::support::effort::short_or_long;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::text;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::{CONFLICT, after, pipelined_after};
 use granary::session::LESSONS;
@@ -17,19 +16,11 @@ fn tenths_until(window: &mut LiveWindow, words: &str) -> u64 {
     (1..200).find(shows_them).unwrap_or_else(|| panic!("no `{words}`"))
 }
 
-/// The columns at which the frames have a sign in the middle row of s5's card, without repeats.
-fn columns_beside_s5(window: &LiveWindow, sign: char) -> Vec<usize> {
-    let column = |(_, frame): &(u64, _)| {
-        let shown = text(frame);
-        shown
-            .lines()
-            .skip_while(|line| !line.contains("● s5"))
-            .nth(1)?
-            .chars()
-            .take(29)
-            .position(|it| it == sign)
-    };
-    let mut columns: Vec<_> = window.0.device.frames.iter().filter_map(column).collect();
+/// The columns at which the frames have a label on the wire of s5, without repeats.
+fn columns_beside_s5(window: &LiveWindow, label: &str) -> Vec<usize> {
+    let frames = window.0.device.frames.iter();
+    let mut columns: Vec<_> =
+        frames.filter_map(|(_, frame)| column_on_wire_of_s5(frame, label)).collect();
     columns.dedup();
     columns
 }
@@ -92,8 +83,8 @@ fn after_a_step_by_hand_new_messages_glide_to_the_still_frame_and_the_window_sle
     let mut window = LiveWindow::of(after(5, "").app);
     assert!(window.press("2t").shown().contains("CANDIDATE"));
     window.run_for(SECOND * 4 / 10);
-    let columns = columns_beside_s5(&window, '?');
-    assert!(columns.len() >= 2 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
+    let columns = columns_beside_s5(&window, "vote?");
+    assert!(columns.len() >= 2 && columns.is_sorted(), "{columns:?}");
     assert_eq!(window.0.wait(), None);
     assert_eq!(window.shown(), after(5, "").keys("2 t").shown());
 }
@@ -117,11 +108,10 @@ fn on_the_way_to_a_text_messages_travel_in_waves() {
         let mut window = LiveWindow::of(TestWindow::playing(&play).app);
         let tenths = tenths_until(window.press(PGDN).run_for(SECOND).press(PGDN), "After.");
         assert!((12..=22).contains(&tenths), "{way}: {tenths}");
-        let requests = columns_beside_s5(&window, '?');
-        // Between the cards of s2 and s5, `←vote?` has four places, and `yes→` six.
-        assert!(requests.len() == 4 && requests.is_sorted_by(|a, b| a > b), "{way}: {requests:?}");
-        let votes = columns_beside_s5(&window, 'y');
-        assert!(votes.len() >= 6 && votes[..6].is_sorted(), "{way}: {votes:?}");
+        let requests = columns_beside_s5(&window, "vote?");
+        assert!(requests.len() >= 3 && requests.is_sorted(), "{way}: {requests:?}");
+        let votes = columns_beside_s5(&window, "yes");
+        assert!(votes.len() >= 3 && votes[..3].is_sorted_by(|a, b| a > b), "{way}: {votes:?}");
     }
 }
 

@@ -10,23 +10,22 @@ fn has_time(window: &mut TestWindow) -> bool {
 }
 
 #[test]
-fn the_time_pane_is_shown_by_default_only_on_large_screens_and_v_shows_and_hides_it() {
+fn the_time_pane_is_shown_by_default_only_on_large_screens_and_v_cycles_the_diagrams() {
     for (size, at_first) in
         [((60, 20), false), ((80, 24), false), ((120, 40), true), ((200, 60), true)]
     {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         assert_eq!(has_time(window.line("tick 20")), at_first, "{size:?}");
-        let mut cycle = [Some(Pane::Time), Some(Pane::States), None];
-        cycle.rotate_left(usize::from(at_first));
-        for expected in cycle {
+        for expected in [Some(Pane::Ring), Some(Pane::Time), Some(Pane::States), None] {
             let layout = window.keys("v").layout();
-            let shown =
-                [Pane::Time, Pane::States].into_iter().find(|it| layout.place(*it).is_some());
+            let shown = [Pane::Ring, Pane::Time, Pane::States]
+                .into_iter()
+                .find(|it| layout.place(*it).is_some());
             assert_eq!(shown, expected, "{size:?}");
         }
         let mut lesson = TestWindow::shipped("lessons/first-election").sized(size.0, size.1);
         assert!(!has_time(lesson.keys("PgDn")), "{size:?}");
-        assert!(has_time(lesson.misses("Why s1").keys("v")), "{size:?}");
+        assert!(has_time(lesson.keys("v v")), "{size:?}");
     }
 }
 

@@ -3,9 +3,11 @@
 use crate::support::effort::short_or_long;
 use crate::support::look::ClockState;
 use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
 use crate::support::window::scenarios::after;
 use granary::history::Moment;
 use granary::rng::{Purpose, SeededRng};
+use ratatui::layout::Rect;
 use std::collections::BTreeMap;
 
 /// Keys per walk.
@@ -18,20 +20,29 @@ const PRESSED: [&str; 24] = [
 /// Sizes that a walk passes through.
 const SIZES: [(u16, u16); 5] = [(80, 24), (60, 20), (120, 40), (40, 12), (200, 60)];
 
-/// The frame without the parts that depend on how the moment was reached: header, footer and network.
+/// The frame without the parts that depend on how the moment was reached: header, footer and wires.
 fn path_independent_frame(window: &mut TestWindow) -> String {
     let size = std::mem::replace(&mut window.size, (80, 24));
     let ui = window.app.ui.clone();
     window.app.ui = granary::tui::state::Ui::default();
     window.app.ui.selection.set_follows_leader(false);
     window.app.ui.selection.focus_pane(granary::tui::state::Pane::Store);
-    let shown = window.shown();
+    let (rows, mut frame) = (window.rows(), window.frame());
+    let store_area = window.layout().inner(granary::tui::state::Pane::Store);
     window.app.ui = ui;
     window.size = size;
-    // The network, at the left below the logs, shows recently lost messages.
-    let without =
-        |(row, line): (usize, &str)| line.chars().skip(if row < 8 { 0 } else { 30 }).collect();
-    let mut lines: Vec<String> = shown.lines().enumerate().map(without).collect();
+    // The wires show recently lost messages.
+    let (_, name) = rows.names().next().expect("there is a server");
+    for position in (Rect { width: name.x - 1, ..rows.area }).positions() {
+        frame[position].reset();
+    }
+    // Store is compared apart from the lines beside it, some of which are left out below.
+    let mut store = String::new();
+    for position in store_area.positions() {
+        store.push_str(frame[position].symbol());
+        frame[position].reset();
+    }
+    let mut lines: Vec<String> = text(&frame).lines().map(str::to_owned).collect();
     // What follows a loss is predicted only while no recorded action lies ahead, and the prediction displaces other rows of
     // Now. So only the message's name and the reason are compared.
     let row_of = |words: &str| lines.iter().position(|line| line.contains(words));
@@ -43,7 +54,7 @@ fn path_independent_frame(window: &mut TestWindow) -> String {
         lines.drain(name + 1..loss);
         lines.drain(now + 1..name);
     }
-    lines[1..lines.len() - 1].join("\n")
+    lines[1..lines.len() - 1].join("\n") + &store
 }
 
 #[test]
@@ -126,11 +137,15 @@ fn a_tick_does_not_repeat_an_undone_action() {
     assert_eq!(window.status_line(), "Undid the crash of s4.");
     window.misses("O without it").keys("s");
     assert_eq!(window.status_line(), "a new branch begins here: B shows the other one");
-    window.sees("5 of 5 connected").keys("space space").pass_ticks(3);
-    window.sees("5 of 5 connected");
+    window.assert_status(4, "follower 0").keys("space space").pass_ticks(3);
+    window.assert_status(4, "follower 0");
     // Redo does repeat it, and so does a tick after stepping back by ticks.
     let mut window = TestWindow::of(5);
-    window.keys("s s 4 x s u u U").sees("4 of 5 connected").keys("b b s s").sees("4 of 5");
+    window
+        .keys("s s 4 x s u u U")
+        .assert_status(4, "down 0")
+        .keys("b b s s")
+        .assert_status(4, "down 0");
 }
 
 #[test]

@@ -37,7 +37,7 @@ fn a_repeated_loss_to_several_servers_names_them_all() {
         // At 80x24, only the last write's rows fit.
         window.sees("s1's append to s3 s4 s5 is lost").misses("to s4 s5").misses("to s3 s5");
         window
-            .sized(80, 27)
+            .sized(80, 34)
             .sees(&format!("s1's append to s3 s4 s5 is lost ({count})"))
             .misses("to s4 s5")
             .misses("to s3 s5");

@@ -53,7 +53,7 @@ fn a_milestone_of_several_rows_is_bright_as_a_whole() {
     assert_eq!(bold, "s3 s4 s5 enter term 1 and vote for s1");
     assert!(bright.starts_with("s2 refuses to vote for s1: it voted for itself"), "{bright}");
     // A smaller pane loses the older rows first.
-    for height in [24, 30] {
+    for height in [24, 25] {
         window.size = (80, height);
         let [small_dim, _, small_bold] = shades(&mut window);
         assert_eq!([small_dim.as_str(), &small_bold], ["", &bold], "\n{}", window.shown());

@@ -61,7 +61,7 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; elect s1; settle; learner s4; settle; crash s2 s3",
         "frame",
-        &["1 of 3 voters NO QUORUM"],
+        &["NO QUORUM"],
         &["of 4"],
     ),
     case(
@@ -73,7 +73,7 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; elect s1; settle; learner s4; settle; break only-voters-count; isolate s2 s3; submit x=1",
         "frame",
-        &["s1 leads term 1"],
+        &["s1 acts as leader."],
         &["NO QUORUM", "reaches"],
     ),
     case(
@@ -94,12 +94,7 @@ const TABLE: &[Case] = &[
         &[],
         &["steps down"],
     ),
-    case(
-        "cluster 3; elect s1; settle; remove s3; settle; crash all",
-        "frame",
-        &["0 of 2 voters NO QUORUM"],
-        &[],
-    ),
+    case("cluster 3; elect s1; settle; remove s3; settle; crash all", "frame", &["NO QUORUM"], &[]),
     case("tick 19; add s6; tick 9; remove s2", "frame", &["new 0 of 5, needs 3"], &[]),
     case(
         "cluster 3; set noop off; elect s1; settle; submit x=1; settle; add s4; deliver s1->s2; deliver s1->s3; crash s1; restart s1; elect s2; settle",
@@ -270,8 +265,8 @@ const TABLE: &[Case] = &[
     case(
         "cluster 5; set election off; elect s1; settle; cut s2 s3; cut s2 s4; cut s2 s5; cut s3 s4; cut s3 s5; cut s4 s5",
         "frame",
-        &["s1 reaches 5 of 5"],
-        &["connected", "cut off"],
+        &["s1 acts as leader, and reaches 5 of 5"],
+        &["network split", "cut off"],
     ),
     case(
         "cluster 6; isolate s1 s2 s3 s4 s5 s6; heal s1 s2; heal s1 s3",
@@ -321,7 +316,7 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; tick 20; wipe s3",
         "frame",
-        &["disk is empty"],
+        &["s3 loses its disk"],
         &["disk is kept", "disk kept"],
     ),
     // Servers whose clock runs at a different rate.
@@ -364,15 +359,15 @@ const TABLE: &[Case] = &[
     case(
         "tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1",
         "frame",
-        &["!1  y=6"],
-        &["!2"],
+        &["1 y=6 !"],
+        &["no-op !"],
     ),
     // There is a quorum only where a server could be elected, also by a change that is in flight.
     case(
         "cluster 3; elect s1; settle; crash s2; remove s3; tick 200",
         "frame",
-        &["1 of 2 voters NO QUORUM"],
-        &["○ out"],
+        &["NO QUORUM", "s3 CANDIDATE"],
+        &[" out "],
     ),
     case(
         "cluster 3; elect s1; settle; crash s2; remove s3; tick 200",
@@ -507,10 +502,15 @@ const TABLE: &[Case] = &[
     case(
         "cluster 1; elect s1; settle; read x",
         "frame",
-        &["no other server was needed"],
+        &["as of #1, no other"],
         &["answered round"],
     ),
-    case("cluster 3; set prevote on; elect s1", "frame", &["PRE-VOTE  ▮▯·"], &["1 of 3 votes  "]),
+    case(
+        "cluster 3; set prevote on; elect s1",
+        "frame",
+        &["has 1 pre-vote, needs 2"],
+        &["has 1 vote"],
+    ),
     case(
         "cluster 3; elect s1; settle; transfer s1 s2; read x",
         "why r2",
@@ -552,7 +552,12 @@ fn text_at_place(case: &Case) -> String {
             let events = (0..feed.len()).filter_map(|place| feed.get(place));
             events.map(|event| explain(event).to_string()).collect::<Vec<_>>().join("\n")
         }
-        "frame" if number.is_empty() => window.shown(),
+        "frame" if number.is_empty() => {
+            let shown = window.shown();
+            let spaced_once =
+                shown.split(' ').filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+            format!("{spaced_once}\n{}", window.reading_column())
+        }
         "frame" => {
             let facts = window.app.simulation.facts();
             let node = facts.view.nodes().next().expect("there is a server");
@@ -582,12 +587,4 @@ fn answer(window: &TestWindow, question: &str) -> String {
 fn a_peek_at_a_follower_does_not_name_the_leader() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle").keys(": peek s3 city").sees("not the leader: peek city");
-}
-
-#[test]
-fn the_logs_offer_z_only_if_it_would_zoom_them() {
-    let mut window = TestWindow::of(3).sized(120, 30);
-    window.line("elect s1; settle; submit name=alice city=paris color=blue day=monday pet=parrot");
-    window.line("settle").sees("z shows all").keys("Tab").misses("z shows all");
-    window.keys("2").sees("z shows all").keys(":").misses("z shows all");
 }

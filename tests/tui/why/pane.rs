@@ -291,8 +291,8 @@ fn an_unknown_command_gets_a_suggestion() {
         window.line(typed).sees(&format!("did you mean `{meant}`?")).keys("Esc");
     }
     window.line("frobnicate").sees("`frobnicate`; press Tab for a list");
-    window.keys("Esc").line("kill s2").sees("4 of 5 connected");
-    window.line("kill").sees("3 of 5 connected");
+    window.keys("Esc").line("kill s2").assert_status(2, "down 0");
+    window.line("kill").assert_status(1, "down 0");
     window.line("help").sees("Help");
 }
 
@@ -300,7 +300,7 @@ fn an_unknown_command_gets_a_suggestion() {
 fn a_leader_of_a_lower_term_is_stale_even_if_it_reaches_the_others() {
     let mut window = TestWindow::of(5);
     window.line("tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1; heal");
-    window.sees("☆ s2 stale, term 1").sees("s2  ☆ stale");
+    window.assert_status(2, "LEADER 1 stale");
 }
 
 #[test]

@@ -13,8 +13,8 @@ fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
         window.line("tick 19; submit x=5; tick 2").sees("own term 1 (§5.4.2)").misses("…");
         window.line("add s6; tick 9; remove s2; tick 2").sees("steps down");
     }
-    // A pane of three rows cuts only the reason, and keeps its source.
-    let mut window = TestWindow::of(5).sized(60, 22);
+    // A short pane cuts only the reason, and keeps its source.
+    let mut window = TestWindow::of(5).sized(60, 20);
     window.line("tick 19; submit x=5; tick 2");
     window.sees("s2 commits #2 and answers x=5 with ok because").sees("… (§5.4.2)");
 }
@@ -78,7 +78,11 @@ fn a_row_about_several_servers_has_its_reason_in_the_plural() {
 fn the_rule_off_marker_is_set_apart_from_the_sentence() {
     let mut window = TestWindow::of(5);
     window.line("break majority; elect s1; settle");
-    let rows: Vec<_> = window.shown().lines().map(|row| row.trim_end().to_owned()).collect();
+    let rows: Vec<_> = window
+        .shown()
+        .lines()
+        .filter_map(|row| Some(row.split('│').next()?.trim_end().to_owned()))
+        .collect();
     let marked: Vec<_> = rows.iter().filter(|row| row.ends_with(" rule off")).collect();
     assert!(!marked.is_empty(), "{}", rows.join("\n"));
     assert!(marked.iter().all(|row| row.ends_with("  rule off")), "{marked:?}");
@@ -86,11 +90,11 @@ fn the_rule_off_marker_is_set_apart_from_the_sentence() {
 
 #[test]
 fn counts_say_when_they_depend_on_majority_being_off() {
-    let mut window = TestWindow::of(5).sized(120, 40);
+    let mut window = TestWindow::of(5).sized(160, 40);
     window.line("break majority; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply");
     window.keys("Enter").sees("but needs 3");
     window
-        .keys("BackTab BackTab")
+        .press_until("Tab", |it| it.focused_pane() == Pane::Why)
         .sees("while majority is off")
         .misses("is a majority")
         .keys("Tab");
@@ -116,10 +120,10 @@ fn a_client_left_without_an_answer_gets_its_own_row() {
             .line("elect s1; settle; partition s1 s2 | s3 s4 s5; submit s1 x=6; elect s3; settle");
         window
             .line("heal; until event stepped-down s1; step 2")
-            .keys("Esc")
+            .keys("Esc / without an answer Enter")
             .sees("s1 leaves ")
             .sees("x=6 without an answer");
-        window.keys("/ without an answer Enter").sees("because it stepped down before it could");
+        window.sees("because it stepped down before it could");
     }
 }
 
@@ -132,8 +136,9 @@ fn a_long_step_keeps_its_most_important_part() {
 
 #[test]
 fn the_first_no_op_on_screen_is_explained() {
-    let mut window = after(5, "elect s1; settle");
-    window.sees("1✓ no-op").sees("s1 appends #1, a no-op");
+    let mut window = after(5, "elect s1");
+    window.press_until("s", |it| it.entries_of(1).iter().any(|entry| entry.text == "no-op"));
+    window.sees("s1 appends #1, a no-op");
     window.keys("? no-op").sees("an entry without a command");
 }
 

@@ -58,12 +58,6 @@ impl<'a> Facts<'a> {
         self.claimed(self.reach.best(), Claim::BestReach)
     }
 
-    /// Like [`Self::best_reach`], but by the latest configuration, which other servers may not have received yet.
-    pub(crate) fn latest_reach(&self) -> Tally {
-        let latest = self.reach.best_of_latest().filter(|tally| *tally != self.reach.best());
-        latest.map_or_else(|| self.best_reach(), |tally| self.claimed(tally, Claim::Reached))
-    }
-
     /// Whether nothing new can be committed until a fault is repaired.
     pub fn has_no_quorum(&self) -> bool {
         let best = self.reach.best();

@@ -131,7 +131,7 @@ fn copy_remark(node: NodeView<'_>, index: Index) -> String {
     }
 }
 
-/// Returns the details of the message under the Network pane's cursor.
+/// Returns the details of the message under the Messages pane's cursor.
 pub(crate) fn message(view: &View<'_>) -> Option<Sheet> {
     match view.selected_message() {
         Some(flight) => Some(in_flight_sheet(view, flight)),

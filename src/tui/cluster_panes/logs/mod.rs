@@ -1,65 +1,44 @@
-//! The server table: a row per server, which runs through the panes Servers ([`servers`]), Logs ([`entries`]) and, in a
-//! narrow window without a band, Store ([`store_strip`]). They share their rows, so the layout and the focus treat them as one pane.
+//! The rows of the servers, with the status line above them and the client's line below. [`fit`] places all three.
 //!
-//! Begin with [`table`], whose row loop serves every view. [`style`] lays out each view, and [`grid`] chooses the
-//! visible entries. [`log_heading`] is the line above the table, and [`clients`] the one below.
+//! [`zoomed`] lists the logs downwards, with every command in full. [`given`] draws logs that the user has typed. [`slide`]
+//! and [`text_table`] turn a picture into a figure and into words.
 
-mod braces;
-pub(crate) mod clients;
-mod deleted;
-mod entries;
-pub(crate) mod entry_cell;
 pub(crate) mod given;
-mod grid;
-mod key_commands;
-mod log_heading;
-mod log_notes;
-mod outline;
-pub(crate) mod repair;
-mod servers;
+mod role;
 pub(crate) mod slide;
-mod snapshot_box;
-mod store_strip;
-mod style;
-mod table;
 pub(crate) mod text_table;
 mod zoomed;
 
-use super::{details, store};
+use super::{details, messages, store};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
-use crate::session::RequestRecord;
+use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::{Fact, Outcome};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::features::causes::state::Subject;
-use crate::tui::state::layout::{
-    Layout, WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top,
-};
+use crate::tui::state::layout::{Layout, below_heading, split_left, split_top};
 use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::logo;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::picture::placed::{Part, Placed, PlacedEntry};
+use crate::tui::toolkit::picture::{
+    ClientRequest, Compared, Comparison, Content, Picture, RequestState, fit, paint,
+};
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
-use crate::tui::toolkit::{edges, logo};
+use crate::tui::view_model::entry_text::content_text;
+use crate::tui::view_model::keymap::{self, BindingId};
+use crate::tui::view_model::picture::Scope;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, newest_or, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-pub(crate) use style::TableKind;
-use style::{TableStyle, WIDTH_FOR_TITLES};
-use table::Table;
 use zoomed::ZoomedLogs;
 
 pub const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
-    // The table has three titles.
-    draw_with_heading: Some(draw_panes),
-    title: |view, width| {
-        let table = Table::new(view, TableKind::Panes, Rect { width, ..Rect::ZERO });
-        let says =
-            log_heading::top_line(view, &table, width.saturating_sub(columns("─ Servers ─")));
-        Heading { name: Some("Servers".to_owned()), says, ..Heading::default() }
-    },
+    // The headings of the columns take the place of a title.
+    draw_with_heading: Some(draw),
     rows: extent,
-    draw: |view, area, buffer| Table::new(view, TableKind::Panes, area).draw(view, buffer),
     hit,
     go: apply_motion,
     details: |view| if view.ui.selection.is_on_entry() { details::entry(view) } else { None },
@@ -78,6 +57,9 @@ pub const PANE: PaneRow = PaneRow {
     },
     ..PANE_DEFAULTS
 };
+
+/// The entries by which a page key moves the cursor.
+const ENTRIES_PER_PAGE: usize = 8;
 
 /// Up and Down select a server. Right enters its log at the newest visible entry; Left and Right then move along it, and
 /// Left at the first entry leaves it. Zoomed in, the logs run downwards, so the directions are swapped.
@@ -137,112 +119,140 @@ fn is_zoomed(ui: &Ui) -> bool {
 }
 
 fn extent(view: &View<'_>, area: Rect) -> Extent {
-    if is_zoomed(view.ui) {
-        return zoomed::extent(view, area);
-    }
-    let style = TableStyle::new(view, TableKind::Panes, area);
-    outline::extent(view, style.logs_width(), style.shape)
+    let page =
+        if is_zoomed(view.ui) { area.height.saturating_sub(1).into() } else { ENTRIES_PER_PAGE };
+    Extent { count: usize::try_from(view.last_index().0).unwrap_or(usize::MAX), page }
+}
+
+/// The rows as they are on the screen. `None` if the logs are zoomed, or not shown.
+pub fn placed_rows(view: &View<'_>, layout: &Layout) -> Option<Placed> {
+    let area = layout.place(Pane::Logs).filter(|_| !is_zoomed(view.ui))?.area;
+    Some(match given::shown(view) {
+        Some(logs) => view.place_rows(&given::picture_for_answers(view, logs), area),
+        None => view.place_rows(&view.window_picture(), area),
+    })
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    if let Some(logs) = given::shown(view) {
-        given::hit(view, logs, area, position)
-    } else if is_zoomed(view.ui) {
-        ZoomedLogs::new(view, area).hit(view, position)
-    } else {
-        Table::new(view, TableKind::Panes, area).hit(position)
-    }
-}
-
-/// True if the cursor is on an entry. Also true if the Logs title is too narrow for the caption and the client line is
-/// not needed: it is empty, or has only finished writes during a consistency check.
-fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
-    let is_entry_selected = view.ui.selection.is_on_entry() && view.shows().viewpoint.is_none();
-    let can_be_hidden = |record: &&RequestRecord| {
-        view.repair_checks().is_some()
-            && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
+    let Some(rows) = placed_rows(view, view.frame.layout()) else {
+        return ZoomedLogs::new(view, area).hit(view, position);
     };
-    is_entry_selected
-        || ((WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
-            && view.recent_requests().iter().all(can_be_hidden))
+    match rows.part_at(position) {
+        Some(Part::Message(number)) => return messages::row_of(view, number).map(Target::Message),
+        Some(Part::Remark(server)) => return Some(Target::Server(server)),
+        _ => {}
+    }
+    let entry = rows.entries.iter().find(|entry| entry.area.contains(position));
+    if let Some(entry) = entry.filter(|_| given::shown(view).is_none()) {
+        return Some(Target::Entry(entry.server, *entry.indexes.end()));
+    }
+    // The lines below a row belong to it.
+    let (server, _) = rows.names().filter(|(_, name)| name.y <= position.y).last()?;
+    Some(Target::Server(server))
 }
 
-/// Draws the panes with their titles into `area`, and the line below them if there is one.
-fn draw_panes(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: &mut Buffer) {
-    let (title_line, inner) = split_top(area, 1);
-    if let Some(logs) = given::shown(view) {
-        Heading::default().draw("Your logs", is_focused, view.theme, area, buffer);
-        given::draw(view, logs, inner, buffer);
-        return;
-    }
+/// Draws the status line for a frame that does not show the rows of the run.
+pub(crate) fn draw_status_alone(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    let picture = view.picture(Scope::newest(0, 0));
+    draw_status(view, &picture, &Placed::default(), layout, buffer);
+}
+
+fn draw_status(
+    view: &View<'_>,
+    picture: &Picture<'_>,
+    rows: &Placed,
+    layout: &Layout,
+    buffer: &mut Buffer,
+) {
+    paint(&fit::status_line(picture, rows, view.theme, layout.header), view.theme, buffer);
+}
+
+fn draw(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: &mut Buffer) {
     if is_zoomed(view.ui) {
+        draw_status_alone(view, layout, buffer);
         let text = if view.ui.selection.is_on_entry() && view.shows().viewpoint.is_none() {
             words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
         } else {
             "Up and Down scroll, z returns".to_owned()
         };
         Heading::counting(view.theme, text).draw("Logs", is_focused, view.theme, area, buffer);
-        ZoomedLogs::new(view, inner).draw(view, buffer);
+        ZoomedLogs::new(view, below_heading(area)).draw(view, buffer);
         return;
     }
-    let table = Table::new(view, TableKind::Panes, inner);
-    table.draw(view, buffer);
-    let line_below = layout.client_line();
-    let has_deleted_entries =
-        line_below.is_some_and(|line| deleted::draw_below_table(view, &table, line, buffer));
-    let line_below = line_below.filter(|_| !has_deleted_entries);
-    let caption_line = line_below.filter(|_| caption_replaces_client_line(view, area.width));
-    log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
-    draw_edges(view, &table, area, buffer);
-    if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
-        let listed_requests = store::requests::listed(view, layout.inner(Pane::Store));
-        clients::draw(view, &listed_requests, line, buffer);
+    if let Some(logs) = given::shown(view) {
+        let picture = given::picture_for_answers(view, logs);
+        let rows = view.place_rows(&picture, area);
+        paint(&rows, view.theme, buffer);
+        draw_status(view, &view.picture(Scope::newest(0, 0)), &rows, layout, buffer);
+        return;
     }
+    let mut picture = view.window_picture();
+    let rows = view.place_rows(&picture, area);
+    paint(&rows, view.theme, buffer);
+    draw_status(view, &picture, &rows, layout, buffer);
+    let listed = store::requests::listed(view, layout.inner(Pane::Store));
+    picture.requests.retain(|request| !listed.contains(&request.id));
+    draw_client_line(view, &picture, layout.client_line, buffer);
     if view.is_start() && view.last_index() == Index::ZERO {
-        let [_, logs, _] = table.split(below_heading(inner));
-        draw_logo(view, split_left(logs, 1).1, buffer);
+        draw_logo(view, split_left(below_heading(area), rows.logs_x + 1 - area.x).1, buffer);
     }
 }
 
-/// Draws the vertical line between the Servers and Logs panes, and the junctions of both vertical lines with the title
-/// row.
-fn draw_edges(view: &View<'_>, table: &Table<'_>, area: Rect, buffer: &mut Buffer) {
-    let theme = view.theme;
-    let [_, logs, store] = table.split(area);
-    for y in below_heading(area).rows().map(|row| row.y) {
-        buffer[(logs.x - 1, y)].set_char(theme.signs.upright).set_style(theme.rule());
-    }
-    // In a narrow window, a caption or a title may occupy a junction's cell, and must not be overwritten.
-    let has_rule = |x, buffer: &Buffer| buffer[(x, area.y)].symbol().starts_with(theme.signs.rules);
-    let mut joints = Vec::new();
-    if has_rule(logs.x, buffer) && has_rule(logs.x - 2, buffer) {
-        joints.push((logs.x - 1, edges::top_junction(theme)));
-    }
-    if !store.is_empty() && has_rule(store.x, buffer) {
-        joints.extend([(store.x - 1, theme.signs.rules[0]), (store.x, edges::top_junction(theme))]);
-    }
-    for (x, symbol) in joints {
-        buffer[(x, area.y)].set_char(symbol).set_style(theme.rule());
+/// Shows the entry under the cursor. Otherwise it shows a comparison or the requests, whichever matters more.
+fn draw_client_line(view: &View<'_>, picture: &Picture<'_>, area: Rect, buffer: &mut Buffer) {
+    let width = area.width.saturating_sub(2);
+    let is_finished = |request: &ClientRequest<'_>| matches!(request.state, RequestState::Answered(answer) if matches!(answer.outcome, Outcome::Ok | Outcome::Unknown(_)));
+    // A page explains its own checks, and may be about a request.
+    let is_unexplained = |it: &Comparison| {
+        matches!(it.compared, Compared::Append { is_reported: false, .. })
+            && !view.shows().has_own_pages
+            && !picture.requests.iter().any(|it| matches!(it.state, RequestState::Waiting(_)))
+    };
+    let caption = if view.ui.selection.is_on_entry() && view.shows().explanations {
+        Some(words::selected_entry_text(view, width))
+    } else {
+        let comparison = picture
+            .comparison
+            .as_ref()
+            .filter(|it| is_unexplained(it) || picture.requests.iter().all(is_finished));
+        comparison.map(|it| it.caption(view.theme, width))
+    };
+    if let Some(caption) = caption {
+        Pen::on(buffer, area, 0, view.theme).skip(1).text(&caption, view.theme.loud());
+    } else if !picture.requests.is_empty() {
+        paint(&view.place_client_line(picture, area), view.theme, buffer);
     }
 }
 
-/// Draws the table without titles, below a line for its caption. Returns whether deleted entries have taken `line_below`.
-pub(crate) fn draw_untitled(
-    view: &View<'_>,
-    kind: TableKind,
-    area: Rect,
-    line_below: Rect,
-    buffer: &mut Buffer,
-) -> bool {
-    let table = Table::new(view, kind, below_heading(area));
-    Pen::on(buffer, area, 0, view.theme).line(&log_heading::top_line(view, &table, area.width));
-    table.draw(view, buffer);
-    deleted::draw_below_table(view, &table, line_below, buffer)
-}
-
-/// Whether the table in `area` has no room for a conflict's commands, so that the screen should offer the zoom.
-pub(crate) fn offers_zoom(view: &View<'_>, kind: TableKind, area: Rect) -> bool {
-    outline::conflict(view).is_some() && Table::new(view, kind, area).offers_zoom(view)
+/// Whether the rows have no room for a conflict's commands, so that the screen should offer the zoom.
+pub(crate) fn offers_zoom(view: &View<'_>) -> bool {
+    let shows = view.shows();
+    let key = view.keymap.key(BindingId::Zoom);
+    let is_allowed = shows.zoom_hints
+        && shows.majority
+        && shows.conflict_marks
+        && view.ui.delivery.receiver().is_none();
+    let Some(conflict) = is_allowed.then(|| zoomed::conflict(view)).flatten() else { return false };
+    let Some(rows) = placed_rows(view, view.frame.layout()) else { return false };
+    let is_abridged = |node: NodeView<'_>| {
+        // No row shows more entries than it has columns.
+        let mut entries = node
+            .log()
+            .iter_from(node.log().first_index().max(*conflict.start()))
+            .take(rows.area.width.into());
+        entries.any(|entry| {
+            let content = view.content(entry);
+            let text = content_text(&content, view.shortener(), rows.area.width);
+            let shows_it = |it: &PlacedEntry| {
+                it.server == node.id()
+                    && it.indexes.contains(&entry.index)
+                    && it.text.starts_with(&text)
+            };
+            !matches!(content, Content::Noop | Content::Blank) && !rows.entries.iter().any(shows_it)
+        })
+    };
+    view.seen_nodes().any(is_abridged)
+        && matches!(keymap::meaning(key, view), Some(Ok((row, _))) if row.is(BindingId::Zoom))
 }
 
 /// Draws the program's name where the logs will be.

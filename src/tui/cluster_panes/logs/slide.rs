@@ -1,11 +1,11 @@
 //! Turns a picture into a slide that shows only its logs.
 
+use super::role;
 use crate::raft::ids::Index;
 use crate::raft::node::Role;
-use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::picture::{Log, Picture, Row, Source, Tile};
 use crate::tui::toolkit::svg::slide::{Slide, SlideBox, SlideRow};
-use crate::tui::toolkit::theme::Theme;
+
 use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::picture::Scope;
 use crate::tui::view_model::shorten::Shortener;
@@ -32,7 +32,7 @@ fn given_row(row: &Row<'_>, shortener: Shortener<'_>) -> SlideRow {
     let mut details = Vec::new();
     // A label such as `A (crashed)` already says so.
     if row.status.condition.is_some() && label == row.name {
-        details.push(role::of_status(row.status, shortener.theme()).1.to_lowercase());
+        details.push(role::label(row.status).to_lowercase());
     }
     match row.status.role {
         Some(Role::Leader) => details.push("leader".to_owned()),
@@ -66,9 +66,9 @@ fn of_run(picture: &Picture<'_>, shortener: Shortener<'_>) -> Slide {
     }
     let slide_row = |row: &Row<'_>| SlideRow {
         label: label(row),
-        detail: detail(picture, row, theme),
+        detail: detail(picture, row),
         boxes: boxes(&row.log, Index(skipped), shortener),
-        note: note(picture, row, theme).unwrap_or_default(),
+        note: note(picture, row).unwrap_or_default(),
     };
     Slide {
         skipped,
@@ -88,8 +88,8 @@ fn label(row: &Row<'_>) -> String {
 }
 
 /// The role and the term, each only if it is not the same for all servers.
-fn detail(picture: &Picture<'_>, row: &Row<'_>, theme: &Theme) -> String {
-    let role_of = |row: &Row<'_>| role::of_status(row.status, theme).1;
+fn detail(picture: &Picture<'_>, row: &Row<'_>) -> String {
+    let role_of = |row: &Row<'_>| role::label(row.status);
     let mut details = Vec::new();
     if picture.rows.iter().any(|other| role_of(other) != role_of(row)) {
         details.push(role_of(row));
@@ -122,7 +122,7 @@ fn entry_box(tile: &Tile<'_>, shortener: Shortener<'_>) -> SlideBox {
     }
 }
 
-fn note(picture: &Picture<'_>, row: &Row<'_>, theme: &Theme) -> Option<String> {
+fn note(picture: &Picture<'_>, row: &Row<'_>) -> Option<String> {
     if let Some(deleted) = &row.log.deleted {
         return Some(format!("{} {}", deleted.verb(), deleted.name));
     }
@@ -136,8 +136,6 @@ fn note(picture: &Picture<'_>, row: &Row<'_>, theme: &Theme) -> Option<String> {
             format!("its #{index} is not the committed entry")
         });
     }
-    let has_match_column = false;
-    let verdicts = picture.comparison.as_ref()?.verdicts(theme, has_match_column);
-    let verdict = verdicts.into_iter().find(|verdict| verdict.follower == row.server)?;
-    verdict.wordings.into_iter().next()
+
+    picture.comparison.as_ref()?.verdict(row.server)
 }

@@ -1,8 +1,8 @@
 //! A picture in words, for a slide's reader who cannot see it: the servers, their stores and the network.
 
+use super::role;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::node::event::words::joined;
-use crate::tui::cluster_panes::role;
 use crate::tui::toolkit::picture::{LinkFault, Log, Network, Picture, Row, Store, Tile};
 use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::picture::Scope;
@@ -18,7 +18,7 @@ const COMMAND_WIDTH: u16 = 60;
 pub(crate) fn rows(picture: &Picture<'_>, shortener: Shortener<'_>) -> Vec<[Vec<String>; 4]> {
     let cells = |row: &Row<'_>| {
         let term = row.term.iter().map(ToString::to_string).collect();
-        [vec![row.name.clone()], role_lines(row, shortener), term, log_lines(&row.log, shortener)]
+        [vec![row.name.clone()], role_lines(row), term, log_lines(&row.log, shortener)]
     };
     picture.rows.iter().map(cells).collect()
 }
@@ -72,9 +72,8 @@ fn store_lines(picture: &Picture<'_>, shortener: Shortener<'_>) -> Vec<String> {
         .collect()
 }
 
-fn role_lines(row: &Row<'_>, shortener: Shortener<'_>) -> Vec<String> {
-    let (_, label) = role::of_status(row.status, shortener.theme());
-    let mut lines = vec![label.to_lowercase()];
+fn role_lines(row: &Row<'_>) -> Vec<String> {
+    let mut lines = vec![role::label(row.status).to_lowercase()];
     lines.extend(row.votes.map(|votes| words::votes(votes, row.status.role)));
     lines.extend(row.open_vote.map(|vote| format!("voted for {}", vote.candidate)));
     lines.extend(row.timer.map(|timer| format!("timer {}", timer.ticks_left)));

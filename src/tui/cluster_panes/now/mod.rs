@@ -218,28 +218,12 @@ fn heading_offers(view: &View<'_>, width: u16) -> Vec<Offer> {
     offers
 }
 
-/// The offer of the zoom for the heading of the list of messages, if that list hides the offer in this pane.
-fn offer_in_list(view: &View<'_>, layout: &Layout) -> Option<Offer> {
-    let covers_pane = view.list_beside_ring(layout)?.y == layout.place(Pane::Now)?.area.y;
-    offers::zoom(view).filter(|_| covers_pane && view.ui.delivery.receiver().is_none())
-}
-
-/// The caption for the heading of the list of messages.
-pub(crate) fn caption_of_list(view: &View<'_>, layout: &Layout) -> Line<'static> {
-    offer_in_list(view, layout).map(|offer| offer.caption(view)).unwrap_or_default()
-}
-
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
 fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
-    let is_in_list = view.list_beside_ring(layout).is_some_and(|list| list.contains(position));
     if position.y + 1 == area.y {
-        let (offers, name) = if is_in_list {
-            (vec![offer_in_list(view, layout)?], "─ Messages ─ ")
-        } else {
-            (heading_offers(view, area.width), "─ Now ─ ")
-        };
-        let mut start = area.x + columns(name);
+        let offers = heading_offers(view, area.width);
+        let mut start = area.x + columns("─ Now ─ ");
         for offer in offers {
             let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
             if (start..end).contains(&position.x) {
@@ -249,8 +233,7 @@ fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<K
         }
         return None;
     }
-    let has_offers = view.stepped_rpc().is_none() && !view.shows_presenter(layout);
-    if position.y + 1 != area.bottom() || !has_offers || is_in_list {
+    if position.y + 1 != area.bottom() || view.stepped_rpc().is_some() {
         return None;
     }
     let column = position.x.checked_sub(area.x)?;

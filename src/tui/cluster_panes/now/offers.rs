@@ -17,7 +17,7 @@ use crate::sim::explain::facts::topics::Topic;
 use crate::sim::explain::why::ahead::Suggestion;
 use crate::sim::play::Instruction;
 use crate::sim::play::print::statement_text;
-use crate::tui::cluster_panes::logs::{self, TableKind};
+use crate::tui::cluster_panes::logs;
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
 use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, server_to_restart};
@@ -268,8 +268,8 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
 pub(super) fn zoom(view: &View<'_>) -> Option<Offer> {
     let digit = view.selected().id().min(NodeId(SERVERS_MAX));
     let server = (view.ui.selection.focused_pane() != Pane::Logs).then_some(digit);
-    let area = view.frame.areas().logs_area;
-    let is_offered = !view.ui.display.presents() && logs::offers_zoom(view, TableKind::Panes, area);
+
+    let is_offered = !view.ui.display.presents() && logs::offers_zoom(view);
     is_offered.then(|| Offer { server, ..Offer::new(BindingId::Zoom, ZOOM_LABEL) })
 }
 

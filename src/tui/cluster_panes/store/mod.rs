@@ -1,10 +1,8 @@
-//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest [`requests`]. A
-//! window that is too narrow for this pane has the [`band`] instead.
+//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest [`requests`].
 
-pub(crate) mod band;
 pub(crate) mod requests;
 mod table;
-pub(super) mod values;
+mod values;
 
 use super::details;
 use crate::raft::ids::NodeSet;
@@ -110,8 +108,9 @@ fn is_asked_for(view: &View<'_>) -> bool {
 
 /// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
-    if !view.ui.display.shows_stores() && area.height < HEIGHT_FOR_REQUESTS {
-        return split_top(area, area.height);
+    if !view.ui.display.shows_stores() {
+        let has_requests = area.height >= HEIGHT_FOR_REQUESTS;
+        return split_top(area, if has_requests { area.height.div_ceil(2) } else { area.height });
     }
     let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
     let key_rows = cells(key_count).max(1);
@@ -119,11 +118,10 @@ fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     let free_height = area.height.saturating_sub(1 + requests::height(view, area).max(1));
     let height = area.height.div_ceil(2).max(HEADER_ROWS + key_rows.min(KEY_ROWS_MIN));
     let height = height.max(free_height.min(key_rows.saturating_add(HEADER_ROWS)));
-    // The requests need two rows, with their heading. If the user asked for them, they get those rows even if the keys
+    // The requests need two rows, with their heading. They get those rows even if the keys
     // must then scroll.
     let height_max = area.height.saturating_sub(2);
-    let has_room =
-        height <= height_max || (view.ui.display.shows_stores() && height_max > HEADER_ROWS);
+    let has_room = height <= height_max || height_max > HEADER_ROWS;
     split_top(area, if has_room { height.min(height_max) } else { area.height })
 }
 

@@ -1,4 +1,4 @@
-//! The values that the servers have for one key, as the table, the band and the strip show them.
+//! The values that the servers have for one key.
 
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::Event;
@@ -41,28 +41,6 @@ impl<'a> KeyValues<'a> {
     pub(crate) fn text_of(&self, server: NodeId) -> Option<&str> {
         let (text, _) = self.groups.iter().find(|(_, servers)| servers.contains(server))?;
         Some(text)
-    }
-}
-
-/// A key and its values, to be shown as `key=value`.
-pub(crate) struct Pair<'a> {
-    pub(crate) name: String,
-    pub(crate) values: KeyValues<'a>,
-}
-
-impl<'a> Pair<'a> {
-    /// Shortens the key and its values to fit into `width`, but never so far that they could be mistaken for others. The key
-    /// keeps half of the width if it needs it.
-    pub(crate) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
-        let mut values = KeyValues::new(view, key, width.max(shorten::DISTINCT_WIDTH_MIN));
-        // `no key` is as wide as a pair with a value of two columns.
-        let name_width = width.saturating_sub(1 + values.width().max(2)).max(width / 2);
-        let name = shorten::key(view, key, name_width.max(shorten::DISTINCT_WIDTH_MIN));
-        let value_width = width.saturating_sub(columns(&name) + 1).max(shorten::DISTINCT_WIDTH_MIN);
-        if values.width() > value_width {
-            values = KeyValues::new(view, key, value_width);
-        }
-        Self { name, values }
     }
 }
 

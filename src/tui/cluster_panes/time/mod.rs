@@ -5,7 +5,6 @@
 mod idle;
 mod time_layout;
 
-use super::role;
 use crate::raft::ids::{NodeId, Term, Tick};
 use crate::raft::transport::MessageNumber;
 use crate::session::RequestRecord;
@@ -24,7 +23,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use std::collections::BTreeMap;
 use std::ops::Range;
-use time_layout::{CompressedStretch, Diagram, NAMES_WIDTH, NAMES_WIDTH_WITH_CLIENTS};
+use time_layout::{CompressedStretch, Diagram, NAMES_WIDTH};
 
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Time, name: "Time", title, draw, hit, ..PANE_DEFAULTS };
@@ -40,7 +39,10 @@ const TICK_LABEL_INTERVAL: u64 = 5;
 const BREAK_SIGN: char = '/';
 
 fn title(view: &View<'_>, width: u16) -> Heading {
-    let mut heading = Heading::counting(view.theme, "v: States");
+    let mut heading = Heading::counting(
+        view.theme,
+        if view.ui.display.diagram().chosen().is_some() { "v: States" } else { "v: Ring" },
+    );
     let legend = legend(view.theme);
     if legend.width() + HEADING_RESERVED <= usize::from(width) {
         heading.says = legend;
@@ -142,11 +144,6 @@ impl Canvas<'_> {
         let style = if view.is_selected(node.id()) { theme.loud().bold() } else { theme.text() };
         let mut pen = Pen::on(self.buffer, names, diagram.row(node.id()), theme);
         pen.skip(1).text(&node.id().to_string(), style);
-        if names.width >= NAMES_WIDTH_WITH_CLIENTS {
-            let (symbol, _) = role::symbol_and_label(view, node);
-            let term = node.hard_state().term;
-            pen.skip(1).symbol(symbol, if node.is_up() { theme.line(term) } else { theme.lost() });
-        }
     }
 
     fn draw_lane(&mut self, node: NodeView<'_>) {

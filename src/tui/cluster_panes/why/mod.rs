@@ -2,13 +2,12 @@
 //! entries have their reason below them, if it adds a fact. Until the user moves it, the cursor is on the [`main_row`].
 //! That row is bold, and the rows before the newest milestone are dim.
 //!
-//! Rows wrap, and are truncated only if one is too large for the whole pane. Optional [`lanes`] are drawn to their left.
+//! Rows wrap, and are truncated only if one is too large for the whole pane.
 
-mod lanes;
 mod main_row;
 
 use super::details;
-use crate::raft::ids::NodeId;
+
 use crate::raft::node::Event;
 use crate::session::Simulation;
 use crate::sim::check::Violation;
@@ -124,10 +123,7 @@ const INDENT: u16 = 2;
 const WIDTH_FOR_INDENT: u16 = 40;
 
 /// Width of the tick column. Zero while the clock has never advanced.
-fn tick_column_width(view: &View<'_>, pane_width: u16) -> u16 {
-    if lanes::width(view, pane_width).is_some() {
-        return lanes::FIRST_COLUMN - 1;
-    }
+fn tick_column_width(view: &View<'_>) -> u16 {
     match view.cluster.now().0 {
         0 => 0,
         now => (digits(now) + 1).clamp(4, 6),
@@ -135,21 +131,19 @@ fn tick_column_width(view: &View<'_>, pane_width: u16) -> u16 {
 }
 
 /// The column where a row's text starts.
-fn text_column(view: &View<'_>, pane_width: u16) -> u16 {
-    let lane_width = lanes::width(view, pane_width).unwrap_or(0);
-    tick_column_width(view, pane_width) + 2 + lane_width * cells(view.cluster.node_count())
+fn text_column(view: &View<'_>) -> u16 {
+    tick_column_width(view) + 2
 }
 
-fn title(view: &View<'_>, width: u16) -> Heading {
+fn title(view: &View<'_>, _width: u16) -> Heading {
     let theme = view.theme;
     let [up, down] = theme.signs.beyond;
-    let name = lanes::width(view, width).map(|lane_width| name_with_lanes(view, lane_width));
     let row_count = view.rows().len();
     let newer_count = row_count.saturating_sub(view.ui.pane_cursor(Pane::Why, row_count) + 1);
     if newer_count > 0 && !view.ui.causes.follows_newest() {
         let counter =
             Line::styled(format!(" F follow: {newer_count} newer {down} "), theme.badge());
-        return Heading { name, counts: counter, ..Heading::default() };
+        return Heading { counts: counter, ..Heading::default() };
     }
     let filter = view.ui.causes.filter().to_string();
     let earlier_count = first_row(view);
@@ -160,17 +154,9 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     } else if view.shows_diagram() {
         "newest last".to_owned()
     } else {
-        "v: show Time".to_owned()
+        "v: Ring".to_owned()
     };
-    Heading { name, ..Heading::counting(theme, counter) }
-}
-
-/// The pane's name, followed by a label above each lane: the server's name, or its last digit if lanes are narrow.
-fn name_with_lanes(view: &View<'_>, lane_width: u16) -> String {
-    let label = |id: NodeId| if lane_width == 2 { (id.0 % 10).to_string() } else { id.to_string() };
-    let labels: Vec<_> = view.cluster.nodes().map(|node| label(node.id())).collect();
-    let [thin_rule, ..] = view.theme.signs.rules;
-    format!("Why {}", labels.join(&thin_rule.to_string()))
+    Heading::counting(theme, counter)
 }
 
 /// A page is the number of rows that are sure to fit along with a reason.
@@ -230,7 +216,7 @@ impl<'a> WrappedRow<'a> {
         area: Rect,
     ) -> Self {
         let mark_width = if has_rule_off(&step) { RULE_OFF_WIDTH + 1 } else { 0 };
-        let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
+        let text_width = area.width.saturating_sub(text_column(view) + mark_width);
         let key_event =
             shows_reason.then(|| main_row::key_event_of(view, &row, &main_row::key_events(view)));
         let explained = explained_in_now_pane(view, &row, &step);
@@ -260,7 +246,7 @@ impl<'a> WrappedRow<'a> {
         words: ConclusionWords,
         area: Rect,
     ) -> Self {
-        let text_width = area.width.saturating_sub(text_column(view, area.width));
+        let text_width = area.width.saturating_sub(text_column(view));
         let reason = CitedReason::plain(words.explanation.unwrap_or_default());
         let (lines, reason) = wrap_with_reason(view, &words.sentence, &reason, text_width, area);
         Self { index: None, row: FeedRow::of_step(0), step: vec![event], lines, reason }
@@ -324,11 +310,10 @@ fn has_rule_off(step: &[&ClusterEvent]) -> bool {
     step.iter().any(|event| event.off.is_some())
 }
 
-/// The column where a reason starts. A reason extends across the lanes.
+/// The column where a reason starts.
 fn reason_column(view: &View<'_>, pane_width: u16) -> u16 {
-    let is_indented = pane_width >= WIDTH_FOR_INDENT && lanes::width(view, pane_width).is_none();
-    let indent = if is_indented { INDENT } else { 0 };
-    tick_column_width(view, pane_width) + 2 + indent
+    let indent = if pane_width >= WIDTH_FOR_INDENT { INDENT } else { 0 };
+    tick_column_width(view) + 2 + indent
 }
 
 /// Keeps the first `lines_max` lines. If any are dropped, the last one ends in an ellipsis and `suffix`, within `width`.
@@ -464,7 +449,7 @@ impl<'a> RowFitter<'a> {
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let visible = VisibleRows::of(view, area);
-    let tick_column_width = tick_column_width(view, area.width);
+    let tick_column_width = tick_column_width(view);
     // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
     let marks_cursor = !view.ui.causes.follows_newest()
         || (theme.row().bg.is_none() && view.subject_link().is_some());
@@ -494,7 +479,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
                 pen.number(tick.0, tick_column_width, theme.label());
                 previous_tick = Some(tick);
             }
-            draw_line(view, row, line_in_row, style, area.width, &mut pen);
+            draw_line(view, row, line_in_row, style, &mut pen);
             if line_in_row == 0 && has_cursor && marks_cursor {
                 Pen::on(buffer, area, line, theme)
                     .symbol(theme.signs.selected, theme.loud().not_dim());
@@ -510,27 +495,17 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Draws the lanes and the text of one line of a row.
+/// Draws one line of a row.
 fn draw_line(
     view: &View<'_>,
     row: &WrappedRow<'_>,
     line_in_row: usize,
     style: Style,
-    pane_width: u16,
     pen: &mut Pen<'_>,
 ) {
     let is_first_line = line_in_row == 0;
-    if let Some(lane_width) = lanes::width(view, pane_width) {
-        // A conclusion is not a step of any server.
-        if is_first_line && row.row.events > 0 {
-            lanes::draw(view, &row.row, &row.step, lane_width, pen);
-        } else {
-            lanes::draw_continuation(view, row.step[0], lane_width, pen);
-        }
-    }
     let indent = if is_first_line { 0 } else { INDENT };
-    pen.go_to(text_column(view, pane_width) + indent)
-        .text(row.lines[line_in_row].trim_start(), style);
+    pen.go_to(text_column(view) + indent).text(row.lines[line_in_row].trim_start(), style);
     if is_first_line && has_rule_off(&row.step) {
         // Right-aligned, because it is not part of the sentence.
         pen.go_to_last(RULE_OFF_WIDTH).text(" rule off ", view.theme.alarm());

@@ -1,11 +1,11 @@
-//! Draws the question in the footer. The Network pane lists the senders: see [`inbox`].
+//! Draws the question in the footer. The Messages pane lists the senders: see [`inbox`].
 
 use crate::raft::ids::NodeId;
-use crate::tui::cluster_panes::network::inbox;
+use crate::tui::cluster_panes::messages::inbox::{self, senders};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::view_model::View;
-use crate::tui::view_model::message_list::senders;
+
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 

@@ -6,12 +6,12 @@ pub(crate) mod state;
 
 use crate::raft::ids::NodeId;
 use crate::sim::explain::facts::election::deliver_oldest;
-use crate::tui::cluster_panes::network::inbox;
+use crate::tui::cluster_panes::messages::inbox::{self, senders};
 use crate::tui::features::actions;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode, script};
-use crate::tui::view_model::message_list::senders;
+
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 
 /// The question whose message to deliver. A click that presses no key cancels it.

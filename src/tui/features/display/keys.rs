@@ -12,9 +12,9 @@ pub(crate) const STORES: KeyBinding =
 pub(crate) const DIAGRAM: KeyBinding = row(
     KeyGroup::Window,
     &[char_key('v', super::next_diagram)],
-    Unless("next view", |view| !view.shows_diagram(), "time"),
+    Unless("next view", |view| view.ui.display.diagram().chosen().is_none(), "ring"),
 )
-.help("show the next diagram (time, Figure 4), or the projector's next picture")
+.help("show the next diagram: the ring, time, Figure 4")
 .keeps_walk()
 .footer(14);
 

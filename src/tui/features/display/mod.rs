@@ -2,10 +2,9 @@
 
 pub(crate) mod keys;
 
-use crate::tui::features::presenter::scenes;
 use crate::tui::state::{App, DiagramChoice, LoopRequest, Pane, Screen};
 
-/// Toggles the Store pane in the reading column, and closes any open list or answers.
+/// Toggles the enlarged Store pane, and closes any open list or answers.
 pub(crate) fn toggle_stores(app: &mut App) {
     let had_overlay = app.ui.overlay_pane().is_some();
     app.ui.close_overlay();
@@ -64,17 +63,27 @@ pub(crate) fn next_theme(app: &mut App) {
 }
 
 pub(crate) fn next_diagram(app: &mut App) {
-    if app.view().shows_presenter(app.frame.layout()) && app.ui.shown_answers().is_none() {
-        scenes::choose_next(app);
-        return;
-    }
     let previous = app.view().diagram();
-    app.ui.display.set_diagram(DiagramChoice::after(previous));
+    let choice = match app.ui.display.diagram().next() {
+        // The presenter view has only the ring.
+        DiagramChoice::Shown(Pane::Time | Pane::States) | DiagramChoice::Hidden
+            if app.ui.display.presents() =>
+        {
+            if previous == Some(Pane::Ring) {
+                DiagramChoice::Automatic
+            } else {
+                DiagramChoice::Shown(Pane::Ring)
+            }
+        }
+        choice => choice,
+    };
+    app.ui.display.set_diagram(choice);
     let next = app.ui.display.diagram().chosen();
     // The Server pane is hidden together with the diagrams.
     let focused = app.ui.selection.focused_pane();
-    if Some(focused) == previous || (next.is_none() && focused == Pane::Server) {
-        app.ui.selection.focus_pane(next.unwrap_or_default());
+    let focusable = next.filter(|pane| pane.can_have_focus());
+    if Some(focused) == previous || (focusable.is_none() && focused == Pane::Server) {
+        app.ui.selection.focus_pane(focusable.unwrap_or_default());
     }
     let layout = app.next_layout();
     match next {
@@ -82,7 +91,7 @@ pub(crate) fn next_diagram(app: &mut App) {
             app.ui.status.say(format!("{} appears once there is room for it", pane.name()));
         }
         None if layout.places == app.frame.layout().places => {
-            app.ui.status.say("Time and States are hidden");
+            app.ui.status.say("the diagrams are hidden");
         }
         _ => {}
     }

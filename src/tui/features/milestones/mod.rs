@@ -56,8 +56,8 @@ fn go(app: &mut App, movement: fn(&mut Simulation) -> Result<(), NoMilestone>) -
 
 /// A follower's last reply is no milestone, but the picture of its repair still waits for it.
 fn last_reply(view: &View<'_>) -> Option<String> {
-    let [leader, follower] = view.repair_pair()?;
-    let (follower, key) = (follower.id(), view.keymap.key_name(BindingId::Step));
+    let (leader, follower) = (view.facts.leader?, view.server_in_repair()?);
+    let key = view.keymap.key_name(BindingId::Step);
     (view.facts.is_progress_in_flight(leader, follower))
         .then(|| format!("{follower}'s reply is still in flight: {key} steps towards it."))
 }

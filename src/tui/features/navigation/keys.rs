@@ -84,6 +84,6 @@ pub(crate) const NEXT_PANE: KeyBinding = row(
     Always("pane"),
 )
 .spelled("Tab Shift-Tab")
-.help("go to the next pane, or the one before; Network lists its messages")
+.help("go to the next pane, or the one before; one of them lists the messages")
 .keeps_walk()
 .footer(18);

@@ -105,7 +105,7 @@ pub(crate) fn next_pane(app: &mut App, back: bool) {
     app.ui.what_if.close_answers();
     app.ui.focus_next_pane(app.frame.layout(), back);
     selection::describe_selected_message(app);
-    // The heading of the Logs pane has no room to show the focus, so the status line reports it.
+    // The rows have no title that could show the focus, so the status line reports it.
     if was_on_text {
         let pane = app.view().row(app.ui.selection.focused_pane()).name;
         app.ui

@@ -1,7 +1,7 @@
-//! Turns the presenter view on and off. [`scenes`] chooses its picture.
+//! Turns the presenter view on and off.
 
 pub(crate) mod keys;
-pub(crate) mod scenes;
+
 pub(crate) mod state;
 
 use crate::sim::cluster::action::{Action, NetworkAction};
@@ -46,7 +46,7 @@ pub(crate) fn start_clock_in_lecture(app: &mut App, action: &Action) {
             | Action::Message(..)
             | Action::Network(NetworkAction::Hold(_) | NetworkAction::Release(_))
     );
-    if app.frame.log_space().is_lecture && !is_by_hand && !app.ui.stepping.is_stepping() {
+    if app.frame.play_needs().is_lecture && !is_by_hand && !app.ui.stepping.is_stepping() {
         app.ui.clock.start();
     }
 }

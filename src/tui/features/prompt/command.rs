@@ -87,7 +87,7 @@ pub(crate) fn check_command(app: &App, command: &Command) -> Result<(), String> 
         Command::Find(_) => check_may_find(app),
         Command::StartChaos => chaos::check_available(app),
         Command::Reload => reload::file(app).map(drop),
-        Command::ShowLectureTime(true) if !app.frame.log_space().is_lecture => {
+        Command::ShowLectureTime(true) if !app.frame.play_needs().is_lecture => {
             Err("only a lecture in the presenter view has a plan; try `open lecture`".to_owned())
         }
         Command::Mark(name) => check_mark_name(name),

@@ -16,7 +16,7 @@ pub(crate) fn message_number(app: &App) -> Option<MessageNumber> {
     app.view().selected_message().map(|flight| flight.number)
 }
 
-/// Names the message under the Network pane's cursor, which is hard to see where links cross.
+/// Names the message under the Messages pane's cursor, and the keys that act on it.
 pub(crate) fn describe_selected_message(app: &mut App) {
     let view = app.view();
     let has_overlay = view.top_pane().is_some_and(|top| top != Pane::Text);
@@ -34,7 +34,7 @@ pub(crate) fn follow_message(app: &mut App) {
     app.ui.cursors.track_message(&app.simulation, focus, app.ui.selection.server());
 }
 
-/// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
+/// Chooses a message for a key that needs one when none is selected, and returns its row in the Messages pane.
 /// Prefers, in this order: a message that the frame is about, a receiver that is up, an append, the selected receiver,
 /// a sender that the user has selected, the newest append, and the earliest arrival.
 pub(crate) fn best_message_row(app: &App) -> Option<usize> {
@@ -63,7 +63,7 @@ pub(crate) fn best_message_row(app: &App) -> Option<usize> {
     Some(row)
 }
 
-/// Selects the message at this row of the Network pane, so that a second press of the key acts on it.
+/// Selects the message at this row of the Messages pane, so that a second press of the key acts on it.
 pub(crate) fn propose_message(app: &mut App, row: usize, key: Key) {
     let Some(flight) = app.simulation.view().flights_by_arrival(0).nth(row) else { return };
     let message = describe(flight);

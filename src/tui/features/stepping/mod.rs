@@ -13,7 +13,7 @@ use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
 use crate::tui::features::alarm;
-use crate::tui::features::presenter::scenes;
+
 use crate::tui::features::time_travel::{self, NEW_BRANCH};
 use crate::tui::state::{App, Pane};
 use crate::tui::view_model::{KeyResult, words};
@@ -40,7 +40,7 @@ pub(crate) fn follow_selected_server(app: &mut App) -> KeyResult {
     // Ticks of the running clock may still be queued.
     app.simulation.stop();
     app.ui.selection.set_follows_leader(false);
-    scenes::show_log_of_followed_server(app);
+
     prepare_step_report(app);
     let server = app.view().selected().id();
     let will_fork = !app.simulation.outlook().replays_known_path()
@@ -73,6 +73,7 @@ pub(crate) fn prepare_step_report(app: &mut App) {
         return;
     }
     app.simulation.prepare_steps_forward();
+    app.ui.display.set_tight(true);
     app.ui.stepping.expect_step(app.simulation.history().here());
 }
 

@@ -70,6 +70,7 @@ fn draw_picture(window: &TraceWindow, panes: &Panes, buffer: &mut Buffer) {
     let theme = &window.preferences.theme;
     let picture = picture::of(window);
     let drawing = Drawing {
+        rows_min: 0,
         picture: &picture,
         theme,
         command: &|content: &Content<'_>, width| match content {

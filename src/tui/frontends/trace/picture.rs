@@ -39,11 +39,8 @@ pub(super) fn of(window: &TraceWindow) -> Picture<'static> {
         rows: window.states().enumerate().map(row).collect(),
         committed: index(replay.committed(window.steps_done)),
         network: network(window),
-        selection: server.map(|server| Selection {
-            server,
-            index: window.chosen_index,
-            message: Some(MessageNumber(window.steps_done as u64)),
-        }),
+        selection: server.map(|server| Selection { server, index: window.chosen_index }),
+        subject: server.map(|_| MessageNumber(window.steps_done as u64)),
         ..Picture::default()
     }
 }

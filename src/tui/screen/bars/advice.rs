@@ -43,7 +43,7 @@ fn can_follow_advice(view: &View<'_>) -> bool {
         && !view.ui.display.presents()
 }
 
-/// In a contested election, explains why the header counts fewer votes for a candidate than the server table shows.
+/// In a contested election, explains why a candidate counts fewer votes than the other servers have cast for it.
 fn votes_in_flight(view: &View<'_>, election: Election<'_>) -> Option<String> {
     let candidate = view.first_candidate()?;
     let count = election::votes_in_flight(election, candidate).len();

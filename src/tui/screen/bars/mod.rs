@@ -1,7 +1,7 @@
-//! The lines above and below the panes: the header and the footer.
+//! The lines that are not panes: the footer, and the one that asks for a larger window.
 
 pub(crate) mod advice;
-pub(crate) mod candidates;
+
 pub(crate) mod footer;
-pub mod header;
 pub(crate) mod status_line;
+pub(crate) mod too_small;

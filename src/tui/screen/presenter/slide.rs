@@ -8,6 +8,7 @@ use crate::session::{Page, Simulation};
 use crate::sim::play::statement::ANSWER_LETTERS;
 use crate::tui::cluster_panes::logs::text_table;
 use crate::tui::parsers::file_name;
+use crate::tui::screen::panes;
 use crate::tui::screen::reading_column::presenter_lines;
 use crate::tui::state::SlidePage;
 use crate::tui::state::layout::{Layout, SizeClass};
@@ -23,22 +24,23 @@ use ratatui::text::Line;
 /// A width at which no sentence is wrapped.
 const UNWRAPPED_WIDTH: u16 = 10_000;
 
-/// Returns `None` if the layout is too small for the text or the headline.
+/// Returns `None` if the layout is too small for the text.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout) -> Option<Slide> {
     if layout.class == SizeClass::TooSmall || !view.presenter_fits(layout) {
         return None;
     }
     let mut frame = Buffer::empty(layout.area);
-    let drawn = super::draw(view, layout, &mut frame);
+    panes::draw(view, layout, &mut frame);
+    let (_, text_area) = super::split_members(view, layout.reading_area?);
     view.preferences.adapt_colors(layout.area, &mut frame);
 
     let page = view.ui.display.medium().slide()?;
-    let mut wrapped = lines(view, page, drawn.text_area);
+    let mut wrapped = lines(view, page, text_area);
     wrapped.retain(|line| line.width() > 0);
-    if drawn.is_headline_cut || cells(wrapped.len()) > drawn.text_area.height {
+    if cells(wrapped.len()) > text_area.height {
         return None;
     }
-    let mut paragraphs = unwrapped(view, page, drawn.text_area, &wrapped).unwrap_or(wrapped);
+    let mut paragraphs = unwrapped(view, page, text_area, &wrapped).unwrap_or(wrapped);
     mark_wrong_answers(view, &mut paragraphs);
     let picture = view.picture(text_table::SCOPE);
     let table = text_table::rows(&picture, view.shortener());

@@ -1,8 +1,8 @@
 //! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
-//! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
-//! the reading column on the right: Time, a page or Now, and Why, from the top. A wide window also has Store, below Network or
-//! at the right edge, and a narrow one has it as a band at the top of the reading column. Drawing, clicks and scrolling all use this layout.
+//! The rows of the servers span the full width at the top, with a line for clients below them. Under that, the reading
+//! column is on the left: Time, a page or Now, and Why, from the top. The side column on the right has Store, and the list of
+//! messages while that has the focus. Drawing, clicks and scrolling all use this layout.
 //!
 //! [`placement`] divides the screen.
 
@@ -15,12 +15,6 @@ use ratatui::layout::{Position, Rect};
 pub const SIZE_MIN: (u16, u16) = (40, 12);
 /// The largest size that is drawn, even if the terminal claims 65535x65535.
 pub const SIZE_MAX: (u16, u16) = (500, 200);
-
-/// From this width on, the Store pane is a table with a place of its own, instead of a band or a strip.
-pub(crate) const WIDTH_FOR_STORE_TABLE: u16 = 120;
-
-/// The rows of the store's band, including its heading.
-pub(crate) const BAND_HEIGHT: u16 = 3;
 
 /// Minimum height of the Why pane, including its heading.
 const WHY_HEIGHT_MIN: u16 = 5;
@@ -50,14 +44,13 @@ pub enum SizeClass {
     TooSmall,
     /// From 40x12: logs, and the newest event.
     Tiny,
-    /// From 60x20: Network too.
+    /// From 60x20: Store too.
     Small,
-    /// From 80x24: timers and commands too.
+    /// From 80x24.
     Normal,
     /// From 120x36: Time is shown from the start.
     Wide,
-    /// From 180x50: entries are two rows high, the Time pane has the messages, and the selected server, clients and
-    /// store get their own panes.
+    /// From 180x50: the Time pane has the messages, and the selected server has its own pane.
     Full,
 }
 
@@ -77,11 +70,6 @@ impl SizeClass {
         }
         Self::TooSmall
     }
-
-    /// The most lines per server in the logs: those of an entry, and one below it.
-    pub(crate) fn lines_per_server_max(self) -> u16 {
-        if self == Self::Full { 3 } else { 2 }
-    }
 }
 
 /// The space that a text or an overlay needs.
@@ -95,7 +83,7 @@ pub enum ReadingSpace {
     Text(u16),
     /// The whole reading column.
     Column,
-    /// The whole screen, except for the header and the footer.
+    /// The whole screen, except for the top line and the footer.
     Screen,
 }
 
@@ -104,18 +92,20 @@ pub enum ReadingSpace {
 pub enum ReadingKind {
     /// A play's page, alarm or role play. Only the Why pane may move when its height changes.
     Page,
-    /// A list with long rows. On a small screen it takes the Network pane's place too.
+    /// A list with long rows. On a small screen it takes the side column too.
     LongList,
+    /// The presenter view's text. There is nothing else in the column.
+    Presenter,
     Other,
 }
 
-/// Whether the store may be a band instead of a strip beside the logs.
+/// How much room the Store pane gets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Band {
-    Unwanted,
-    Wanted,
-    /// An RPC, a list of messages or an alarm covers the band, unless the column is tall enough for both.
-    Yielding,
+pub enum StoreSpace {
+    Nothing,
+    SideColumn,
+    /// All the room below the rows, or half of it beside a text.
+    Most,
 }
 
 /// Inputs to the layout other than the size.
@@ -125,14 +115,13 @@ pub struct LayoutNeeds {
     pub reading: ReadingSpace,
     /// The pane that fills the window.
     pub zoom: Option<Pane>,
-    /// The Store pane replaces the Time and Why panes.
-    pub stores: bool,
-    /// The diagram to show: the Time or States pane. On the largest screens, a diagram also adds the third column.
+    pub store: StoreSpace,
+    /// The diagram to show: Ring, Time or States.
     pub diagram: Option<Pane>,
-    /// A request is pending or has just been answered, or the open play has requests.
-    pub has_request: bool,
+    pub has_message_list: bool,
     pub reading_kind: ReadingKind,
-    pub band: Band,
+    /// The lines that must be left below the client's line before the rows get blank lines between them.
+    pub lower_height: u16,
 }
 
 /// A visible pane and its area.
@@ -164,9 +153,8 @@ pub struct Layout {
     pub completions: Rect,
     /// The footer: key hints, or the prompt.
     pub footer: Rect,
-    /// Whether a band replaces the store's strip. This stays true while the band is covered, so that the logs keep their
-    /// width.
-    pub(crate) has_band: bool,
+    /// Empty if there is no room for it.
+    pub client_line: Rect,
 }
 
 impl Layout {
@@ -200,24 +188,14 @@ impl Layout {
         self.place(pane).map_or(Rect::ZERO, PanePlace::inner)
     }
 
-    /// The pane that contains a cell. `None` on the header, the footer and the reading area.
+    /// The pane that contains a cell. `None` on the top line, the footer and the reading area.
     pub(crate) fn pane_at(&self, position: Position) -> Option<&PanePlace> {
         self.places.iter().find(|placed| placed.area.contains(position))
     }
 
-    /// The client line: right below the servers, unless a pane starts there.
-    pub(crate) fn client_line(&self) -> Option<Rect> {
-        let logs = self.place(Pane::Logs)?.area;
-        let line = Rect { y: logs.bottom(), height: 1, ..logs };
-        let mut others = self.places.iter().map(|placed| placed.area).chain(self.reading_area);
-        let is_free = line.y < self.footer.y && !others.any(|area| area.intersects(line));
-        if is_free { Some(line) } else { None }
-    }
-
     /// Gives the first rows of the Why pane to the Now pane, unless the Why pane would be left with too few.
     pub(crate) fn make_room_for_now(&mut self, height: u16) {
-        let has_band = self.place(Pane::StoreBand).is_some();
-        self.split_why(height, if has_band { WHY_HEIGHT_RESERVED } else { WHY_HEIGHT_MIN });
+        self.split_why(height, WHY_HEIGHT_RESERVED);
     }
 
     /// Like [`Self::make_room_for_now`], but for showing an RPC. The height is the same for all RPCs, so that the Why
@@ -232,23 +210,14 @@ impl Layout {
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
 
-    /// Shortens the panes when the status line needs several rows, so that their cursors stay in view. The Network and
-    /// Logs panes are covered instead, because their contents would jump.
+    /// Shortens the panes when the status line needs several rows, so that their cursors stay in view. The rows and
+    /// the ring are covered instead, because their contents would jump.
     pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
         let bottom = self.footer.y.saturating_sub(extra_height);
-        let lists =
-            self.places.iter_mut().filter(|it| !matches!(it.pane, Pane::Network | Pane::Logs));
+        let lists = self.places.iter_mut().filter(|it| !matches!(it.pane, Pane::Ring | Pane::Logs));
         for area in lists.map(|placed| &mut placed.area).chain(&mut self.reading_area) {
             area.height = area.height.min(bottom.saturating_sub(area.y).max(TEXT_HEIGHT_MIN));
         }
-    }
-
-    /// Shortens or removes the panes whose last rows are covered by `cover`.
-    pub(crate) fn make_room_for(&mut self, cover: Rect) {
-        for placed in self.places.iter_mut().filter(|placed| placed.area.intersects(cover)) {
-            placed.area.height = cover.y.saturating_sub(placed.area.y);
-        }
-        self.places.retain(|placed| !placed.area.is_empty());
     }
 
     /// Whether an RPC would leave the Why pane with fewer rows than usual.

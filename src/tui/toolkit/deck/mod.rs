@@ -19,7 +19,7 @@ const BUTTONS: &str = "<nav hidden><button>Previous</button><button>Next</button
 
 /// All its texts must be free of control characters.
 pub(crate) struct Slide {
-    /// Its first row is a headline.
+    /// Its first row is the status line.
     pub(crate) frame: Buffer,
     /// Without a counter, the first paragraph is the heading.
     pub(crate) counter: Option<PageCounter>,
@@ -84,12 +84,12 @@ fn section(slide: Slide, colors: DefaultColors) -> String {
         format!("<ul><li>{}</li></ul>", items.join("</li><li>"))
     };
     let is_styled = false;
-    let headline = print::line(&frame, 0, is_styled);
-    let headline = xml_text(&headline.split_whitespace().collect::<Vec<_>>().join(" "));
+    let status = print::line(&frame, 0, is_styled);
+    let status = xml_text(&status.split_whitespace().collect::<Vec<_>>().join(" "));
     let url = data_url(&svg(&[Picture { frame, tenths: 0 }], colors));
     format!(
         "<section id=\"{id}\"><div>{text}<table>{TABLE_HEAD}{rows}</table>{list}</div>\
-         <img alt=\"{headline}\" src='{url}'></section>\n"
+         <img alt=\"The servers and their logs at {status}\" src='{url}'></section>\n"
     )
 }
 

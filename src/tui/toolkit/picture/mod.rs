@@ -25,13 +25,13 @@ pub use crate::sim::explain::facts::reach::Direction;
 pub use comparison::{Check, Compared, Comparison, NextIndexMove, PrevEntry};
 pub use count::{Count, Voters};
 pub use log::{Certainty, Content, Deleted, Log, Tile, TileMarks};
-pub(crate) use network::PROGRESS_LOST;
+
 pub use network::{Message, Network, Transit, Wire};
 pub use notice::{Clock, Notice, Pace};
 pub use paint::paint;
 pub use request::{Answer, ClientRequest, Obstacle, RequestState, Wait};
 pub use row::{
-    Condition, CutOff, FollowerProgress, Row, Status, Timer, TimerState, Vote, VoteFate,
+    Condition, CutOff, FollowerProgress, Row, Status, Tag, Timer, TimerState, Vote, VoteFate,
 };
 pub use store::{Session, Store, Stores, Value};
 
@@ -58,6 +58,8 @@ pub struct Picture<'a> {
     /// Most important first.
     pub notices: Vec<Notice>,
     pub selection: Option<Selection>,
+    /// The message that the user has chosen, or that a step or a page is about.
+    pub subject: Option<MessageNumber>,
 }
 
 /// Where the facts come from.
@@ -77,7 +79,6 @@ pub struct Selection {
     pub server: NodeId,
     /// An index of that server's log.
     pub index: Option<Index>,
-    pub message: Option<MessageNumber>,
 }
 
 impl<'a> Picture<'a> {

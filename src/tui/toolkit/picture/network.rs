@@ -10,6 +10,12 @@ pub struct Network {
     /// The groups between which no message passes, in server order. With two or more, the network is split. Stopped servers
     /// that are neither members nor linked to a running server are in no group.
     pub sides: Vec<NodeSet>,
+    /// The sides are those of a split that the user is still typing.
+    pub is_preview: bool,
+    /// The faults that affect only one kind of message, each with the words that a play has for those messages.
+    pub filters: Vec<(LinkFault, String)>,
+    /// The ways to name the links that have a latency, longest first.
+    pub latency_names: Vec<String>,
     /// Those with a fault, a latency or a message, by sender and then by receiver.
     pub wires: Vec<Wire>,
     /// How many messages in flight the wires leave out. They arrive after the others.
@@ -47,6 +53,8 @@ pub enum Transit {
     },
     /// Its link is on hold, or its receiver is paused.
     Held,
+    /// The step that the picture is about has delivered it.
+    Arrived,
     Lost,
 }
 
@@ -55,7 +63,7 @@ const STILL_MARGIN_TICKS: f64 = 0.5;
 /// A message that arrives within the current tick is drawn ahead of those that were sent in it.
 const PROGRESS_DUE: f64 = 0.9;
 /// Where a lost message ends.
-pub(crate) const PROGRESS_LOST: f64 = 0.35;
+const PROGRESS_LOST: f64 = 0.35;
 
 impl Network {
     pub(crate) fn fault(&self, from: NodeId, to: NodeId) -> Option<LinkFault> {
@@ -76,7 +84,7 @@ impl Transit {
     pub(crate) fn progress(self, now: Tick, elapsed: Option<f64>) -> f64 {
         let (sent, due) = match self {
             Self::Moving { sent, due } => (sent, due),
-            Self::Held => return 1.0,
+            Self::Held | Self::Arrived => return 1.0,
             Self::Lost => return PROGRESS_LOST,
         };
         let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;

@@ -1,8 +1,9 @@
 //! What a picture says about the run as a whole: its clock, and all that is unusual about it.
 
-use crate::raft::ids::{NodeId, NodeSet, Tick};
+use crate::raft::ids::{NodeId, NodeSet, Term, Tick};
 use crate::raft::node::RuleName;
 use crate::sim::check::Invariant;
+use crate::tui::toolkit::input::Key;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Clock {
@@ -14,6 +15,8 @@ pub struct Clock {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pace {
+    /// The picture is a slide, whose clock cannot run.
+    Still,
     Paused,
     /// At the speed with this name.
     Running(&'static str),
@@ -44,6 +47,8 @@ pub enum Notice {
     RuleOff(RuleName),
     /// The first invariant that was violated.
     Violation(Invariant),
+    /// No candidate of this term can win any more.
+    SplitVote(Term),
     /// Nothing new can be committed until a fault is repaired.
     NoQuorum,
     Chaos,
@@ -52,6 +57,11 @@ pub enum Notice {
     FaultyLinks,
     /// The run began with an edit of another run.
     WhatIf,
+    /// This key returns from an edit, or to a mark.
+    Return {
+        key: Key,
+        is_to_mark: bool,
+    },
     Pipelined,
     /// The servers do no more than Figure 2 says.
     Textbook,

@@ -122,7 +122,14 @@ fn paint_entry(entry: &PlacedEntry, theme: &Theme, buffer: &mut Buffer) {
     let term = entry.term.map_or_else(|| "?".to_owned(), |term| term.to_string());
     let term_cells = Rect { x: entry.area.x + pen.column(), width: columns(&term), ..entry.area };
     let text_style = if entry.is_pointed_at { fill.underlined() } else { fill };
-    pen.text(&term, if entry.form == Form::Possible { text_style } else { text_style.bold() });
+    let term_style = match (entry.form, entry.term) {
+        (Form::Possible, _) => text_style,
+        (Form::OnDisk, Some(term)) if !entry.text.is_empty() => {
+            text_style.patch(theme.line(term)).not_dim().bold()
+        }
+        _ => text_style.bold(),
+    };
+    pen.text(&term, term_style);
     if !entry.text.is_empty() {
         pen.symbol(' ', text_style);
         pen.cut(&entry.text, pen.room().saturating_sub(1), text_style);

@@ -6,7 +6,7 @@ use crate::raft::ids::{Index, NodeId, RequestId, Term};
 use crate::raft::transport::MessageNumber;
 use crate::tui::toolkit::dots::Point;
 use crate::tui::toolkit::pen::columns;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use std::ops::RangeInclusive;
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -18,6 +18,8 @@ pub struct Placed {
     pub strokes: Vec<Stroke>,
     pub badges: Vec<Badge>,
     pub labels: Vec<Label>,
+    /// Where the logs begin.
+    pub logs_x: u16,
     /// The columns of the logs, from left to right.
     pub columns: Vec<Column>,
     pub entries: Vec<PlacedEntry>,
@@ -82,8 +84,6 @@ pub enum Part {
     Notice,
     Legend,
     Request(RequestId),
-    /// A row of the store's table.
-    Key(usize),
 }
 
 /// What the look of a text means. [`super::paint()`] chooses the colours.
@@ -259,6 +259,19 @@ impl Placed {
         let labels = self.labels.iter().map(|label| label.area);
         let mut taken = labels.chain(self.entries.iter().map(|entry| entry.area));
         wanted.intersection(self.area) == wanted && !taken.any(|area| area.intersects(wanted))
+    }
+
+    /// What the label at a cell stands for.
+    pub(crate) fn part_at(&self, position: Position) -> Option<Part> {
+        self.labels.iter().find(|label| label.area.contains(position)).map(|label| label.part)
+    }
+
+    /// The cells of each server's name, from top to bottom.
+    pub fn names(&self) -> impl Iterator<Item = (NodeId, Rect)> {
+        self.labels.iter().filter_map(|label| match label.part {
+            Part::Name(server) => Some((server, label.area)),
+            _ => None,
+        })
     }
 
     /// The column of the logs that has this index.

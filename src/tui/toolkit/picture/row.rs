@@ -1,7 +1,7 @@
 //! One server in a picture: its role, its votes, its timer, and what it knows as a leader.
 
 use super::{Count, Direction, Log, Store};
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Role;
 
@@ -19,6 +19,9 @@ pub struct Row<'a> {
     pub is_out_unawares: bool,
     /// A play's text names it, without an entry.
     pub is_pointed_at: bool,
+    pub tag: Option<Tag>,
+    /// The candidates that it has refused in the open election, because their logs are behind.
+    pub refused: NodeSet,
     pub term: Option<Term>,
     /// Figure 2's `votedFor`.
     pub voted_for: Option<NodeId>,
@@ -57,6 +60,8 @@ impl Row<'_> {
             status,
             is_out_unawares: false,
             is_pointed_at: false,
+            tag: None,
+            refused: NodeSet::EMPTY,
             term: None,
             voted_for: None,
             open_vote: None,
@@ -168,4 +173,15 @@ pub enum TimerState {
     First,
     /// Its server is paused, or its clock stands still.
     Stopped,
+}
+
+/// A phrase of a play's text, to be repeated beside the server that it names first.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Tag {
+    /// The whole phrase, with the names of its servers.
+    pub phrase: String,
+    /// The phrase without the name. `None` if it is about several servers.
+    pub predicate: Option<String>,
+    /// The first entry that it names.
+    pub index: Option<Index>,
 }

@@ -49,11 +49,11 @@ pub(super) fn runs_from_right(text: &str) -> bool {
 
 /// Whether a phrase is a log entry or a command, however many words its key or value has.
 fn is_entry(text: &str) -> bool {
-    let mut words = text.split_whitespace().skip_while(|word| matches!(*word, "✓" | "*"));
-    let first = words.next().unwrap_or_default();
-    let is_term = first.starts_with('|') || first.ends_with('✓');
+    let is_term =
+        |word: &&str| word.trim_start_matches(['[', '|']).chars().all(|it| it.is_ascii_digit());
+    let first = text.split_whitespace().find(|word| !is_term(word)).unwrap_or_default();
     let is_write = split_notation(first).is_some_and(|[_, it, _]| it.contains(is_right_to_left));
-    is_term || is_write || matches!(first, "set" | "del" | "get" | "read" | "peek")
+    is_write || matches!(first, "set" | "del" | "get" | "read" | "peek")
 }
 
 /// Escapes a phrase, and isolates it from its neighbours if it runs from the right. So is any notation within it.

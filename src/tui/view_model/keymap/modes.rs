@@ -84,7 +84,7 @@ impl View<'_> {
             || self.ui.role_play.played().is_some()
     }
 
-    /// Whether keys go to the Network pane's list. A role play has no such list.
+    /// Whether keys go to the Messages pane. A role play has no such pane.
     pub(crate) fn is_in_message_list(&self) -> bool {
         self.ui.selection.focused_pane() == Pane::Network
             && !self.ui.is_on_text()

@@ -17,10 +17,7 @@ impl Comparison {
     pub(crate) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
             None if has_moved_on_from_repair(view) => return None,
-            None => match (view.repair_checks()?, view.repair_pair()) {
-                (checks, Some([leader, follower])) => checks.between(leader.id(), follower.id())?,
-                (checks, None) => return Some(checks.comparison(view)),
-            },
+            None => return Some(view.repair_checks()?.comparison(view)),
             Some(FrameSubject::Lost(..) | FrameSubject::Step(_) | FrameSubject::Other) => {
                 return None;
             }

@@ -6,8 +6,8 @@ use crate::tui::toolkit::picture::{
     Condition, Content, Log, Picture, Row, Source, Status, Tile, TileMarks,
 };
 
-pub(crate) fn of_given_logs(logs: &Logs) -> Picture<'_> {
-    let skipped = Index(logs.assumed_entries);
+/// Leaves out the entries up to `skipped`.
+pub(crate) fn of_given_logs(logs: &Logs, skipped: Index) -> Picture<'_> {
     let rows = logs.servers().zip(logs.labels()).map(|(server, label)| Row {
         label,
         term: logs.term_led_by(server),

@@ -179,12 +179,6 @@ impl LogChecks {
         (check.is_repair && !check.is_done).then_some(check.message)
     }
 
-    /// Only the check of an append from this leader to this follower.
-    pub(super) fn between(&self, leader: NodeId, follower: NodeId) -> Option<Self> {
-        let check = self.of_follower(follower).filter(|_| self.leader == leader)?;
-        Some(Self { leader, checks: vec![*check] })
-    }
-
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
         self.checks.iter().find(|check| check.follower == node)
     }
@@ -227,15 +221,6 @@ impl LogChecks {
 
     pub(crate) fn has_follower(&self, node: NodeId) -> bool {
         self.of_follower(node).is_some()
-    }
-
-    /// Whether the append being checked repairs a follower's log from this index on. With pipelining, `nextIndex` can
-    /// be beyond that index. False while the frame is about something other than this follower's check.
-    pub(crate) fn tries(&self, view: &View<'_>, follower: NodeId, index: Index) -> bool {
-        let is_marked = view.comparison().is_some_and(|it| it.marked_index(follower).is_some());
-        let is_own = view.subject_message().is_none_or(|it| it.requester() == self.leader);
-        let check = self.of_follower(follower).filter(|_| is_marked && is_own);
-        check.is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
     /// What the leader will do about a follower's rejection of the append after `prev`, if that reply is in flight.

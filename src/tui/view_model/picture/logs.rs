@@ -6,6 +6,7 @@ use crate::raft::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::raft::log::{Entry, Payload, RaftLog};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::removals::RemovalCause;
+use crate::tui::state::Pane;
 use crate::tui::toolkit::picture::{Certainty, Content, Deleted, Log, Tile, TileMarks};
 use crate::tui::view_model::View;
 use std::ops::RangeInclusive;
@@ -21,7 +22,7 @@ impl<'a> View<'a> {
         let last_index = self.seen_nodes().map(|node| node.log().last_index()).max();
         let mut ranges =
             vec![around(last_index.unwrap_or_default(), entries_max.saturating_sub(1))];
-        ranges.extend(self.chosen_index().map(|index| around(index, entries_max / 2)));
+        ranges.extend(self.focus_index().map(|index| around(index, entries_max / 2)));
         let mut landmarks: Vec<Index> = Vec::new();
         landmarks
             .extend(self.comparison().iter().flat_map(|it| &it.marks).map(|(_, index)| *index));
@@ -41,6 +42,12 @@ impl<'a> View<'a> {
             overlaps
         });
         ranges
+    }
+
+    /// The index under the cursor, which also follows an event that the user has selected.
+    pub(super) fn focus_index(&self) -> Option<Index> {
+        let has_cursor = self.ui.selection.is_on_entry() || self.highlighted_event().is_some();
+        has_cursor.then(|| Index(self.ui.pane_scroll(Pane::Logs).cursor as u64 + 1))
     }
 
     pub(super) fn log(
@@ -73,7 +80,12 @@ impl<'a> View<'a> {
         }
     }
 
-    fn marks(&self, node: NodeView<'a>, entry: Entry<'a>, shows_conflicts: bool) -> TileMarks {
+    pub(crate) fn marks(
+        &self,
+        node: NodeView<'a>,
+        entry: Entry<'a>,
+        shows_conflicts: bool,
+    ) -> TileMarks {
         // A committed index with an entry that is not committed would reveal the conflict.
         let is_committed = if shows_conflicts {
             self.facts.is_committed(entry)
@@ -85,7 +97,11 @@ impl<'a> View<'a> {
             is_conflict: shows_conflicts && self.facts.conflicts_up_to(node, entry),
             is_unsynced: entry.index > node.durable_index(),
             is_skipped: self.has_skipped(node, entry),
-            is_pointed_at: self.points_at_entry(node.id(), entry.index),
+            is_pointed_at: self.points_at_entry(node.id(), entry.index)
+                || self
+                    .ui
+                    .shown_answers()
+                    .is_some_and(|it| it.points_at(node.id(), entry.position())),
             certainty: Certainty::Certain,
         }
     }

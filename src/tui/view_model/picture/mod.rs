@@ -17,6 +17,7 @@ mod rows;
 pub(super) mod status;
 mod stores;
 pub(crate) mod timers;
+mod window;
 
 pub(crate) use given_logs::of_given_logs;
 
@@ -46,10 +47,8 @@ impl Scope {
         Self { through: None, entries_max, is_aligned: false, keys_max, brackets_committed: false }
     }
 
-    /// What the rows need, and the most important keys.
-    pub const fn for_rows(keys_max: usize) -> Self {
-        Self { is_aligned: true, ..Self::newest(fit::ENTRIES_MAX, keys_max) }
-    }
+    /// What the rows need. They show no keys.
+    pub const ROWS: Self = Self { is_aligned: true, ..Self::newest(fit::ENTRIES_MAX, 0) };
 }
 
 impl<'a> View<'a> {
@@ -61,9 +60,11 @@ impl<'a> View<'a> {
             let log = self.log(node, scope, aligned.as_deref());
             self.server_row(node, log, &stores, scope)
         };
+        let mut rows: Vec<_> = self.seen_nodes().map(row).collect();
+        self.add_refusals(&mut rows);
         Picture {
             source: Source::Run,
-            rows: self.seen_nodes().map(row).collect(),
+            rows,
             committed: self.committed(),
             comparison: self.comparison().cloned(),
             deletion_news: self.deletion_sentences(),
@@ -74,6 +75,7 @@ impl<'a> View<'a> {
             clock: Some(self.shown_clock()),
             notices: self.notices(),
             selection: self.selection(),
+            subject: self.subject_number(),
         }
     }
 
@@ -85,10 +87,7 @@ impl<'a> View<'a> {
 
     fn selection(&self) -> Option<Selection> {
         let server = self.selected().id();
-        (self.shows().selection && self.sees(server)).then(|| Selection {
-            server,
-            index: self.chosen_index(),
-            message: self.listed_number(),
-        })
+        (self.shows().selection && self.sees(server))
+            .then(|| Selection { server, index: self.chosen_index() })
     }
 }

@@ -1,11 +1,16 @@
 //! Builds the network of a picture: the sides of a partition, the wires, and the messages on them.
 
 use crate::raft::ids::NodeId;
-use crate::raft::transport::{AppendOutcome, InFlight, Message as RaftMessage, MessageKind};
+use crate::raft::transport::{
+    AppendOutcome, InFlight, Message as RaftMessage, MessageKind, MessageNumber,
+};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::MessageSummary;
+use crate::sim::explain::facts::links::faults_of_one_kind;
+use crate::sim::play::print::traffic_text;
 use crate::tui::toolkit::picture::{Message, Network, Transit, Wire};
-use crate::tui::view_model::View;
+use crate::tui::view_model::subject::FrameSubject;
+use crate::tui::view_model::{View, latency};
 use std::collections::BTreeMap;
 
 /// The most messages in flight that are listed, besides the selected one, and the most lost ones.
@@ -33,8 +38,29 @@ impl<'a> View<'a> {
         if self.shows().viewpoint.is_some() {
             return Network { wires: wires.0.into_values().collect(), ..Network::default() };
         }
+        if let Some(subject) = self.subject_message().filter(|it| it.has_arrived) {
+            let message =
+                Message { transit: Transit::Arrived, ..self.message_in_flight(subject.flight) };
+            let envelope = &subject.flight.envelope;
+            wires.between(envelope.from, envelope.to).messages.insert(0, message);
+        }
         for lost in self.simulation.feed().lost().take(MESSAGES_MAX) {
             wires.between(lost.from, lost.to).messages.push(self.lost_message(lost));
+        }
+        // The feed forgets its losses when the user travels in time.
+        if let Some(FrameSubject::Lost(lost, _)) = self.subject() {
+            let messages = &mut wires.between(lost.from, lost.to).messages;
+            if messages.iter().all(|message| message.number != lost.number) {
+                let contents =
+                    self.shows_contents(lost.summary).then_some((lost.term, lost.summary));
+                messages.push(Message {
+                    number: lost.number,
+                    kind: lost.summary.kind(),
+                    contents,
+                    is_routine: false,
+                    transit: Transit::Lost,
+                });
+            }
         }
         for link in self.shown_faults() {
             wires.between(link.from, link.to).fault = Some(link.fault);
@@ -44,8 +70,23 @@ impl<'a> View<'a> {
         }
         Network {
             sides: self.facts.reach.apart(),
+            is_preview: false,
+            filters: faults_of_one_kind(self.cluster)
+                .into_iter()
+                .map(|(fault, filter)| (fault, traffic_text(filter)))
+                .collect(),
+            latency_names: latency::wordings(self),
             wires: wires.0.into_values().collect(),
             unlisted_messages: self.cluster.flight_count() - flights.len(),
+        }
+    }
+
+    pub(super) fn subject_number(&self) -> Option<MessageNumber> {
+        match self.subject() {
+            Some(FrameSubject::Message(message)) => Some(message.flight.number),
+            Some(FrameSubject::Lost(lost, _)) => Some(lost.number),
+            Some(FrameSubject::Step(_)) => None,
+            Some(FrameSubject::Other) | None => self.listed_number(),
         }
     }
 
@@ -69,11 +110,12 @@ impl<'a> View<'a> {
         let summary = MessageSummary::of(&flight.envelope);
         let moving = Transit::Moving { sent: flight.sent, due: flight.due };
         let is_shown = self.shows_contents(summary);
+        let is_named = self.shows().heartbeat_labels && summary.kind() == MessageKind::Heartbeat;
         Message {
             number: flight.number,
             kind: summary.kind(),
             contents: is_shown.then_some((flight.envelope.term, summary)),
-            is_routine: is_shown && self.is_routine(flight),
+            is_routine: is_shown && !is_named && self.is_routine(flight),
             transit: if self.is_held(flight) { Transit::Held } else { moving },
         }
     }

@@ -4,13 +4,16 @@ use crate::session::reloading::{self, PlayFile};
 use crate::sim::check::Invariant;
 use crate::tui::toolkit::picture::{Clock, Notice, Pace};
 use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::BindingId;
 
 impl View<'_> {
-    pub(crate) fn shown_clock(&self) -> Clock {
+    pub(super) fn shown_clock(&self) -> Clock {
         let pace = if self.clock.is_slowed {
             Pace::Slowed
         } else if self.ui.clock.is_running() {
             Pace::Running(self.preferences.speed().label)
+        } else if self.ui.display.medium().slide().is_some() {
+            Pace::Still
         } else {
             Pace::Paused
         };
@@ -23,7 +26,8 @@ impl View<'_> {
         let sees_all = self.shows().viewpoint.is_none();
         let mut notices = Vec::new();
         notices.extend(simulation.servers().is_live().then_some(Notice::Live));
-        notices.extend(self.has_gone_back().then_some(Notice::InPast));
+        let is_slide = self.ui.display.medium().slide().is_some();
+        notices.extend((self.has_gone_back() && !is_slide).then_some(Notice::InPast));
         if sees_all {
             notices.extend(self.process_notices());
         }
@@ -39,6 +43,7 @@ impl View<'_> {
             (Notice::WhatIf, self.is_what_if()),
         ];
         notices.extend(flags.into_iter().filter(|(_, is_set)| *is_set).map(|(notice, _)| notice));
+        notices.extend(self.return_notice());
         notices.extend(self.mode_notice());
         notices.extend(self.playing_as.map(|role_play| {
             let (right, answered) = role_play.score();
@@ -49,7 +54,7 @@ impl View<'_> {
 
     /// Says that the window is not showing the current state of real server processes, or else which of them are missing
     /// or silent.
-    pub(crate) fn process_notices(&self) -> Vec<Notice> {
+    fn process_notices(&self) -> Vec<Notice> {
         let servers = self.simulation.servers();
         let Some(news) = servers.news() else { return Vec::new() };
         let notices = if servers.is_away() {
@@ -65,13 +70,24 @@ impl View<'_> {
         notices.into_iter().flatten().collect()
     }
 
-    pub(crate) fn shown_violation(&self) -> Option<Invariant> {
+    fn shown_violation(&self) -> Option<Invariant> {
         let first = self.simulation.violations().first().filter(|_| self.shows().violations)?;
         Some(first.invariant)
     }
 
+    fn return_notice(&self) -> Option<Notice> {
+        // While a role play waits for an answer, the key is not available.
+        let is_offered = self.can_return()
+            && !self.ui.role_play.pauses_run()
+            && self.ui.display.medium().has_keys();
+        is_offered.then(|| Notice::Return {
+            key: self.keymap.key(BindingId::Return),
+            is_to_mark: self.returns_to_mark() && !self.can_leave_edit(),
+        })
+    }
+
     /// The replication mode, unless it is the default.
-    pub(crate) fn mode_notice(&self) -> Option<Notice> {
+    fn mode_notice(&self) -> Option<Notice> {
         if self.cluster.rules().is_pipelining() {
             Some(Notice::Pipelined)
         } else {

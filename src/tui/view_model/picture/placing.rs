@@ -1,11 +1,11 @@
 //! Places a view's picture. It lends [`fit`] what only the view knows: how to shorten users' texts so that they differ,
 //! and where messages are between two ticks.
 
-use crate::tui::toolkit::picture::fit::{self, Drawing, RequestWords, StoreWords};
+use crate::tui::toolkit::picture::fit::{self, Drawing, RequestWords};
 use crate::tui::toolkit::picture::placed::Placed;
-use crate::tui::toolkit::picture::{ClientRequest, Content, Message, Picture, Transit};
+use crate::tui::toolkit::picture::{ClientRequest, Content, Message, Picture, Source, Transit};
 use crate::tui::view_model::entry_text::content_text;
-use crate::tui::view_model::{View, request_status, shorten, words};
+use crate::tui::view_model::{View, request_status, words};
 use ratatui::layout::Rect;
 
 impl View<'_> {
@@ -15,15 +15,6 @@ impl View<'_> {
 
     pub fn place_ring(&self, picture: &Picture<'_>, area: Rect) -> Option<Placed> {
         self.with_drawing(picture, |drawing| fit::ring(drawing, area))
-    }
-
-    /// See [`fit::store`].
-    pub fn place_store(&self, picture: &Picture<'_>, area: Rect) -> (Placed, Option<String>) {
-        let words = StoreWords {
-            key: &|bytes, width| shorten::key(self, bytes, width),
-            value: &|bytes, width| shorten::text(self, bytes, width),
-        };
-        fit::store(picture, &words, self.theme, area)
     }
 
     pub fn place_client_line(&self, picture: &Picture<'_>, area: Rect) -> Placed {
@@ -36,7 +27,8 @@ impl View<'_> {
             theme: self.theme,
             command: &|content: &Content<'_>, width| content_text(content, self.shortener(), width),
             progress: &|message: &Message| self.progress(message),
-            focus: None,
+            focus: self.focus_index(),
+            rows_min: if picture.source == Source::Run { self.server_rows() } else { 0 },
         })
     }
 

@@ -9,7 +9,10 @@ use crate::raft::transport::Envelope;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::election::grants_vote;
 use crate::sim::explain::facts::reads::awaited_rounds;
-use crate::tui::toolkit::picture::{Count, FollowerProgress, Log, Row, Stores, Vote, VoteFate};
+use crate::tui::feed::refusals::refusals_for_log;
+use crate::tui::toolkit::picture::{
+    Count, FollowerProgress, Log, Row, Stores, Tag, Vote, VoteFate,
+};
 use crate::tui::view_model::View;
 
 impl<'a> View<'a> {
@@ -27,6 +30,7 @@ impl<'a> View<'a> {
             label: own_logs.and_then(|logs| *logs.labels().get(server.slot())?),
             is_out_unawares: self.is_out_unawares(node),
             is_pointed_at: self.points_at_server(server),
+            tag: self.tag(server),
             term: Some(term),
             voted_for: vote,
             open_vote: self.open_vote(node).map(|candidate| Vote { candidate, fate: None }),
@@ -58,6 +62,31 @@ impl<'a> View<'a> {
             let round = awaited_rounds(self.cluster, node).map(|(round, _)| round).min();
             let replies = round.and_then(|round| self.facts.replies(node, round));
             row.confirmations = replies.map(|tally| self.count(tally));
+        }
+    }
+
+    fn tag(&self, server: NodeId) -> Option<Tag> {
+        let mut tagged = self.pointers().iter().filter(|pointer| !pointer.tag.is_empty());
+        let pointer = tagged.find(|pointer| pointer.servers.iter().next() == Some(server))?;
+
+        Some(Tag {
+            phrase: pointer.label.clone(),
+            predicate: (pointer.servers.len() == 1).then(|| pointer.after_names.clone()),
+            index: pointer.indexes.as_ref().map(|indexes| *indexes.start()),
+        })
+    }
+
+    /// If the frame is about a message, only its sender and its receiver show their refusals.
+    pub(super) fn add_refusals(&self, rows: &mut [Row<'_>]) {
+        if !self.shows().explanations {
+            return;
+        }
+        let link = self.subject_link();
+        for (voter, candidate) in refusals_for_log(self.simulation) {
+            let is_involved = link.is_none_or(|(from, to)| voter == from || voter == to);
+            if let Some(row) = rows.iter_mut().find(|row| row.server == voter && is_involved) {
+                row.refused.insert(candidate);
+            }
         }
     }
 

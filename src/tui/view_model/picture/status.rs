@@ -5,7 +5,7 @@ use crate::raft::node::{RaftNode, Role};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::server_status::MemberStatus;
 use crate::tui::toolkit::picture::{Condition, CutOff, Status};
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::View;
 use std::cmp::Reverse;
 
 /// A server's status, as all panes show it.
@@ -89,7 +89,13 @@ impl<'a> View<'a> {
         };
         let is_cut_off = matches!(status, ServerStatus::Stale | ServerStatus::Alone(_))
             && !self.facts.reach.has_majority(node.id());
-        Status { role: node.role(), condition, cut_off: is_cut_off.then(|| self.cut_off(node)) }
+        // Only an observer knows these two, and a question may ask for them.
+        let explains = self.shows().explanations;
+        Status {
+            role: node.role(),
+            condition: condition.filter(|it| explains || *it != Condition::Stale),
+            cut_off: (explains && is_cut_off).then(|| self.cut_off(node)),
+        }
     }
 
     pub(super) fn cut_off(&self, leader: NodeView<'_>) -> CutOff {
@@ -97,29 +103,9 @@ impl<'a> View<'a> {
         CutOff { reached: self.count(self.facts.reached(leader)), direction }
     }
 
-    /// Describes a leader that is [alone](ServerStatus::Alone): `minority, 2 of 5`, or `hears 1 of 5`.
-    pub(crate) fn minority_phrase(&self, leader: NodeView<'_>) -> String {
-        if self.facts.is_in_minority(leader) {
-            format!("minority, {}", self.facts.reached(leader))
-        } else {
-            self.facts.reach_phrase(leader)
-        }
-    }
-
     /// Whether the server is collecting votes or pre-votes.
     pub(crate) fn gathers_votes(&self, node: NodeView<'a>) -> bool {
         matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
-    }
-
-    /// `s4 has 2 of 5 votes`. Its own vote counts only once it is on disk.
-    pub(crate) fn candidacy(&self, node: NodeView<'_>) -> String {
-        let id = node.id();
-        let is_candidate = node.role() == Some(Role::Candidate);
-        let has_voted = node.hard_state().vote == Some(id) && node.members().voters.contains(id);
-        if is_candidate && has_voted && node.votes().is_empty() && self.shows().explanations {
-            return format!("{id} saves its vote");
-        }
-        format!("{id} has {}", words::votes(self.collected_votes(node), node.role()))
     }
 
     /// The candidate that is closest to winning.

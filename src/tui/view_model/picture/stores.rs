@@ -11,6 +11,9 @@ use crate::tui::view_model::{View, words};
 
 impl<'a> View<'a> {
     pub(super) fn stores(&self, scope: Scope) -> Stores<'a> {
+        if scope.keys_max == 0 {
+            return Stores::default();
+        }
         let mut keys = Keys::of(self).map_or_else(Vec::new, |it| keys_by_importance(self, &it));
         let has_more_keys = keys.len() > scope.keys_max;
         keys.truncate(scope.keys_max);

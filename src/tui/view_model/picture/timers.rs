@@ -41,14 +41,6 @@ impl TimerRace {
     pub(crate) fn timer(&self, server: NodeId) -> Option<Timer> {
         self.0.iter().find(|(owner, _)| *owner == server).map(|(_, timer)| *timer)
     }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    pub(crate) fn is_running(&self) -> bool {
-        self.0.iter().any(|(_, timer)| timer.state != TimerState::Stopped)
-    }
 }
 
 /// What is left of a server's lease. `None` unless leases are on and the server leads.

@@ -336,14 +336,6 @@ impl Sheet {
     }
 }
 
-/// The shortest form of a tally: `2/5`, or `2/3+2/5` for the old and the new voters.
-pub(crate) fn fractions(tally: Tally) -> String {
-    match tally.halves() {
-        Some([old, new]) => format!("{old:#}+{new:#}"),
-        None => format!("{tally:#}"),
-    }
-}
-
 /// Draws a tally as `▮▮▯··`: the voters counted, those still needed for a majority, and the rest.
 pub(crate) fn meter(theme: &Theme, tally: Tally) -> String {
     let sign = |position| theme.signs.vote(position, tally.counted().len(), tally.needed());

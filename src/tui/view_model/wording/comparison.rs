@@ -5,20 +5,6 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
 use crate::tui::toolkit::picture::{Check, Compared, Comparison, NextIndexMove, PrevEntry};
 use crate::tui::toolkit::theme::Theme;
-use ratatui::style::Style;
-
-/// The result of a follower's consistency check, for the note beside its log.
-pub(crate) struct Verdict {
-    pub(crate) follower: NodeId,
-    /// From a sentence down to a single word.
-    pub(crate) wordings: Vec<String>,
-    pub(crate) style: Style,
-    /// The sign that stands between the two compared entries, and its wordings, longest first. `None` if the sender no
-    /// longer has its entry.
-    pub(crate) at_column: Option<(char, Vec<String>)>,
-    /// The append has not arrived, so the note has the follower's `matchIndex` instead of a result.
-    pub(crate) is_pending: bool,
-}
 
 impl Comparison {
     /// The longest caption that fits.
@@ -38,13 +24,20 @@ impl Comparison {
         words::first_that_fits(captions, width)
     }
 
-    /// Returns the notes for the followers. A `matchIndex` is left out if the table has a column for it.
-    pub(crate) fn verdicts(&self, theme: &Theme, has_match_column: bool) -> Vec<Verdict> {
-        let Compared::Append { checks, is_reported, .. } = &self.compared else {
-            return Vec::new();
-        };
-        let checks = checks.iter().filter(|check| check.result.is_some() || !has_match_column);
-        checks.filter_map(|check| verdict(check, theme, *is_reported)).collect()
+    /// The result of a follower's consistency check. Until it has made the check, the leader's `matchIndex` for it.
+    pub(crate) fn verdict(&self, follower: NodeId) -> Option<String> {
+        let Compared::Append { checks, .. } = &self.compared else { return None };
+        let check = checks.iter().find(|check| check.follower == follower)?;
+        let LogPosition { index, term } = check.prev;
+        let prefix = format!("{follower}'s #{index} has term");
+        Some(match check.result {
+            None => format!("matchIndex {} for {follower}", check.match_index?),
+            Some(PrevEntry::Missing) => format!("{follower} has no #{index}"),
+            Some(PrevEntry::OtherTerm(other)) => format!("{prefix} {other}, not {term}"),
+            Some(PrevEntry::SameTerm) => format!("{prefix} {term} too"),
+            Some(PrevEntry::LogStart) => format!("any log matches at #0, so {follower}'s does"),
+            Some(PrevEntry::Compacted) => format!("{follower} found a match"),
+        })
     }
 }
 
@@ -57,73 +50,6 @@ impl NextIndexMove {
             }
             None => format!("back to {}", self.to),
         }
-    }
-}
-
-/// If the outcome is reported elsewhere, the verdict leaves out the sentence that is in that report.
-fn verdict(check: &Check, theme: &Theme, is_reported: bool) -> Option<Verdict> {
-    let Check { follower, prev: LogPosition { index, term }, result, .. } = *check;
-    let prefix = format!("{follower}'s #{index} has term");
-    let (sentence, short, word) = match result {
-        None => {
-            let match_text = format!("matchIndex {}", check.match_index?);
-            (format!("{match_text} for {follower}"), match_text, "?")
-        }
-        Some(PrevEntry::Missing) => {
-            (format!("{follower} has no #{index}"), format!("has no #{index}"), "no")
-        }
-        Some(PrevEntry::OtherTerm(other)) => {
-            (format!("{prefix} {other}, not {term}"), format!("no: {other}, not {term}"), "no")
-        }
-        Some(PrevEntry::SameTerm) => {
-            (format!("{prefix} {term} too"), format!("ok: {term} = {term}"), "ok")
-        }
-        Some(PrevEntry::LogStart) => {
-            (format!("any log matches at #0, so {follower}'s does"), "ok: start".to_owned(), "ok")
-        }
-        Some(PrevEntry::Compacted) => {
-            (format!("{follower} found a match"), "ok: match".to_owned(), "ok")
-        }
-    };
-    let is_rejected = result.is_some_and(|entry| !entry.is_match());
-    let shorter = is_rejected.then(|| format!("#{index}: no"));
-    Some(Verdict {
-        follower,
-        at_column: check.is_in_senders_log.then(|| at_column(check, theme)),
-        wordings: [sentence, short]
-            .into_iter()
-            .skip((is_reported && result.is_some()).into())
-            .chain(shorter)
-            .chain([word.to_owned()])
-            .collect(),
-        style: if is_rejected { theme.lost().bold() } else { theme.loud() },
-        is_pending: result.is_none(),
-    })
-}
-
-fn at_column(check: &Check, theme: &Theme) -> (char, Vec<String>) {
-    let Check { follower, prev: LogPosition { index, term }, .. } = *check;
-    let differs = theme.differs_sign();
-    match check.result {
-        None if index == Index::ZERO => {
-            ('?', vec![format!("{follower} has yet to check the start")])
-        }
-        None if check.match_index.is_some() && check.next_index != index.next() => {
-            let short = "sent before nextIndex moved";
-            ('?', vec![format!("{follower} has yet to check this, {short}"), short.to_owned()])
-        }
-        None => ('?', vec![format!("{follower} has yet to check this")]),
-        Some(PrevEntry::Missing) => (differs, vec![format!("{follower} has no #{index}")]),
-        Some(PrevEntry::OtherTerm(other)) => {
-            let start = format!("term {term}, but {follower} has");
-            (differs, vec![format!("{start} term {other} at #{index}"), format!("{start} {other}")])
-        }
-        Some(PrevEntry::SameTerm) => {
-            let short = format!("both have term {term}");
-            ('=', vec![format!("{short} at #{index}"), short])
-        }
-        Some(PrevEntry::LogStart) => ('=', vec!["any log matches at the start".to_owned()]),
-        Some(PrevEntry::Compacted) => ('=', vec![format!("{follower} found a match")]),
     }
 }
 

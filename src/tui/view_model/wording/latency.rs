@@ -8,7 +8,7 @@ use crate::sim::play::print::link_text;
 use crate::tui::state::SERVERS_MAX;
 use crate::tui::view_model::View;
 
-/// The ways to name the latency, longest first: `latency s3 +5`, `latency +5`, `latency`. Empty if there is none.
+/// The ways to name the latency, longest first: `latency s3 +5` and `latency +5`. Empty if there is none.
 pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
     let latencies = || view.cluster.network().slow_links().map(|(.., ticks)| ticks);
     let Some((lowest, highest)) = latencies().min().zip(latencies().max()) else {
@@ -18,7 +18,7 @@ pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
         if lowest == highest { format!("+{lowest}") } else { format!("+{lowest}..{highest}") };
     let links = name_one_way(view.cluster).or_else(|| name_groups(view));
     let full = links.map(|links| format!("latency {links} {ticks}"));
-    full.into_iter().chain([format!("latency {ticks}"), "latency".to_owned()]).collect()
+    full.into_iter().chain([format!("latency {ticks}")]).collect()
 }
 
 /// `s1->s2`, `s1->*` or `*->s2`, if exactly those links are slow.

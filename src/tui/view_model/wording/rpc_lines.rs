@@ -40,9 +40,9 @@ impl View<'_> {
     /// Whether the frame says what decided the outcome of the last step's RPC, so that other panes need not repeat it.
     pub(crate) fn shows_rpc_outcome(&self) -> bool {
         let Some(report) = self.stepped_rpc() else { return false };
-        let area = self.frame.areas().now_area;
+        let area = self.frame.now_area();
         if area.is_empty() {
-            return self.frame.scene().is_some();
+            return self.shows_presenter(self.frame.layout()) && !self.ui.display.is_reduced();
         }
         let decisive = report.rows.iter().filter(|row| row.importance == Importance::Decisive);
         let height: usize =

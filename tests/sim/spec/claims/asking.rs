@@ -17,9 +17,11 @@ use granary::play::Run;
 use granary::session::Simulation;
 use granary::tui::cluster_panes::details::{self, server};
 use granary::tui::cluster_panes::{members, store};
-use granary::tui::screen::bars::header;
 use granary::tui::screen::draw::draw;
 use granary::tui::state::Pane;
+use granary::tui::toolkit::picture::placed::Placed;
+use granary::tui::toolkit::picture::{fit, paint};
+use granary::tui::toolkit::theme::Theme;
 use granary::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -75,7 +77,14 @@ pub fn check_all_claims(
         if node.id().0 == 1 {
             let sheet = format!("{:?}", members::sheet(&view));
             judge(&sheet, &sheet)?;
-            let header = drawn((120, 1), |area, buffer| header::draw(&view, area, buffer));
+            let header = drawn((120, 1), |area, buffer| {
+                let theme = Theme::default();
+                paint(
+                    &fit::status_line(&view.window_picture(), &Placed::default(), &theme, area),
+                    &theme,
+                    buffer,
+                );
+            });
             judge(&header, &header)?;
             let pane = drawn((120, 140), |area, buffer| (store::PANE.draw)(&view, area, buffer));
             judge(&pane, &pane)?;

@@ -5,6 +5,7 @@
 
 use super::super::state::{Role, Verdict};
 use super::coverage::Coverage;
+use super::pane_text::{lines_in, remarks_on};
 use super::truth::{Truth, image};
 use crate::support::window::blank_app;
 use granary::cluster::action::{
@@ -17,8 +18,10 @@ use granary::node::{self, Event, RuleName};
 use granary::play::Run;
 use granary::session::Simulation;
 use granary::transport::{Message, MessageKind};
+use granary::tui::cluster_panes::logs::placed_rows;
 use granary::tui::screen::draw::draw;
 use granary::tui::state::{Pane, SERVERS_MAX};
+use granary::tui::toolkit::picture::placed::Placed;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::collections::BTreeSet;
@@ -66,6 +69,10 @@ pub fn check(simulation: &Simulation, _: &Run, truth: &Truth, coverage: &mut Cov
 struct Frame {
     rows: Vec<Vec<char>>,
     states: Rect,
+    servers: Placed,
+    selected: NodeId,
+    /// The sentences of Now.
+    now: String,
 }
 
 impl Frame {
@@ -79,11 +86,28 @@ impl Frame {
         let sign = |cell: &ratatui::buffer::Cell| cell.symbol().chars().next().unwrap_or(' ');
         let rows = buffer.content.chunks(SIZE.0.into());
         let rows = rows.map(|row| row.iter().map(sign).collect()).collect();
-        Self { rows, states: layout.inner(Pane::States) }
+        Self {
+            rows,
+            states: layout.inner(Pane::States),
+            servers: placed_rows(&view, &layout).expect("nothing is zoomed"),
+            selected: view.selected().id(),
+            now: lines_in(&buffer, layout.inner(Pane::Now)).join(" "),
+        }
     }
 
     fn row(&self, row: usize) -> String {
         self.rows[row].iter().collect()
+    }
+
+    /// The term in which the status line says that the vote is split.
+    fn split_term(&self) -> Option<Term> {
+        let in_now = self
+            .now
+            .split_once("The vote is split")
+            .and_then(|(_, rest)| number_after(rest, "win term "));
+        let in_status_line = number_after(&self.row(0), "split vote in term ");
+        assert!(in_now.is_none() || in_now == in_status_line, "Now and the status line disagree");
+        in_status_line.map(Term)
     }
 
     /// The rows of the state diagram, which is centred in a taller pane.
@@ -178,11 +202,9 @@ fn digit_before(text: &str, words: &str) -> Option<NodeId> {
 }
 
 fn votes(frame: &Frame, truth: &Truth, coverage: &mut Coverage) -> Verdict {
-    // A server may have a second line, which has no name.
-    let rows = frame.rows[3..].iter().filter(|row| row[1] == 's');
-    for (row, s) in rows.zip(truth.spec.servers.values()) {
-        let role: String = row[..20].iter().collect();
-        let shown = number_after(&role, "▸s");
+    for s in truth.spec.servers.values() {
+        let remarks = remarks_on(&frame.servers, s.id);
+        let shown = number_after(&remarks.replace("voted for", "voted"), "voted s");
         if shown.is_some() {
             demand!(shown == image(s).vote, "s{} has voted for {:?}", s.id, image(s).vote);
             coverage.judged(VOTE);
@@ -220,8 +242,8 @@ fn states(frame: &Frame, truth: &Truth, coverage: &mut Coverage) -> Verdict {
 /// which all have voted, and no majority for one server, must be called split.
 fn split_vote(frame: &Frame, simulation: &Simulation, coverage: &mut Coverage) -> Verdict {
     let view = simulation.view();
-    let Some(term) = number_after(&frame.row(0), "split vote in term ").map(Term) else {
-        demand!(!is_plainly_split(view), "the header does not say that the vote is split");
+    let Some(term) = frame.split_term() else {
+        demand!(!is_plainly_split(view), "the status line does not say that the vote is split");
         return Ok(());
     };
     let ballots = view.nodes().map(NodeView::hard_state).filter(|state| state.term == term);
@@ -290,37 +312,35 @@ fn is_plainly_split(view: ClusterView<'_>) -> bool {
 
 /// Follows the footer's advice to its end, and checks each step.
 fn advice(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
-    let mut promises_split = false;
+    // The term of the election that the advice has promised to split.
+    let mut term = None;
     // Each piece of advice uses up a voter, or lets a tick pass.
     for _ in 0..2 * ELECTION_TICKS {
         let frame = Frame::of(&simulation);
         let in_frame = |why: String| format!("{why}, in\n{frame}");
         let view = simulation.view();
         split_vote(&frame, &simulation, coverage).map_err(in_frame)?;
-        if frame.row(0).contains("split vote") {
-            if promises_split {
-                coverage.judged(WAY_TO_SPLIT);
-            }
-            return Ok(());
-        }
         let footer = footer_with_all_keys(&frame);
         let voter = digit_before(&footer, " will hear ");
         let Some(voter) = voter.or_else(|| number_after(&footer, " lets s").map(NodeId)) else {
-            if !promises_split {
-                return Ok(());
+            if term.is_some() {
+                let wins = |event: &ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { term: won, .. }) if Some(won) == term);
+                let later = events(&mut view.fork(), &[Action::Tick(ELECTION_TICKS)]);
+                let is_won = simulation.feed().newest_first().chain(&later).any(wins);
+                demand!(!is_won, "the vote is not split, in\n{frame}");
+                coverage.judged(WAY_TO_SPLIT);
             }
-            // All have voted, and the last votes are on their way to the disks.
-            act(&mut simulation, &Action::Tick(1));
-            continue;
+            return Ok(());
         };
         hears_first(view, voter, &footer).map_err(in_frame)?;
         coverage.judged(HEARS_FIRST);
         let is_about_split = footer.contains("split");
-        demand!(is_about_split || !promises_split, "the split vote is given up, in\n{frame}");
+        demand!(is_about_split || term.is_none(), "the split vote is given up, in\n{frame}");
         if !is_about_split {
             return Ok(());
         }
-        promises_split = true;
+        let candidates = view.nodes().filter(|node| node.role() == Some(node::Role::Candidate));
+        term = term.or(candidates.map(|node| node.hard_state().term).max());
         let action = match (digit_before(&footer, " t."), number_after(&footer, " < ")) {
             (Some(another), _) => on(another, NodeAction::Elect),
             (None, Some(rival)) => deliver(NodeId(rival), Some(voter), Pick::First),
@@ -333,8 +353,7 @@ fn advice(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
 
 /// The footer with its keys as `2 < 3` and `5 t`, including the digit that it leaves out for the selected server.
 fn footer_with_all_keys(frame: &Frame) -> String {
-    let selected = (0..frame.rows.len()).find_map(|row| number_after(&frame.row(row), "▌s"));
-    let selected = selected.expect("a server is selected");
+    let selected = frame.selected.0;
     let footer = frame.row(frame.rows.len() - 1);
     [" <", " t."]
         .iter()

@@ -7,7 +7,7 @@
 //! screen has a claim. [`waiting`] tries what answers say that time will bring, and [`reasons`] checks why a delivery is
 //! said to have had its effect. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
 //!
-//! [`model`] judges the typed picture, from which slides are made, and what a question or a role play hides in it.
+//! [`model`] judges the typed picture, from which the rows and slides are made, and what a question or a role play hides in it.
 //!
 //! A claim that cannot be judged is counted as waived, in [`coverage`], and each kind must be judged in most of its
 //! cases. With `-- --nocapture`, the test prints the share for each kind.
@@ -16,6 +16,7 @@ mod advice;
 mod asking;
 mod be;
 mod built_in;
+mod checks;
 mod clients;
 mod coverage;
 mod deletions;
@@ -31,7 +32,7 @@ mod picture;
 mod predictions;
 mod reasons;
 mod repair;
-mod scenes;
+mod stepping;
 mod texts;
 mod truth;
 mod waiting;
@@ -89,7 +90,8 @@ const PICTURES: &[(&[&str], PictureJudge)] = &[
     // Most sentences of Now need a cluster with few faults, so `ordinary_runs` judges them too.
     (&[now::NOW], now::check),
     (picture::KINDS, picture::check),
-    (repair::KINDS, repair::check),
+    // `repair` demands that its kinds are judged, in runs of its own.
+    (&[], repair::check),
     // `ordinary_runs` demands that each of its kinds is judged.
     (&[], waiting::check),
     (&[], latency::check),
@@ -155,6 +157,7 @@ fn random_runs_claim_nothing_false() {
     assert!(wrong.is_empty(), "something false is claimed in the seeds {wrong:?}");
     // A short run has too few cases to say which kinds are judged, or how often.
     if seeds.count() < SEEDS.count() {
+        println!("{coverage}");
         return;
     }
     let pictures = PICTURES.iter().flat_map(|(kinds, _)| *kinds);

@@ -9,12 +9,12 @@ mod retries;
 use super::super::ids::Ids;
 use super::super::state::{Body, Packet, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
-use super::pane_text::numbers;
+use super::pane_text::{lines_in, numbers};
 use super::truth::{Truth, image};
 use super::{deletions, latency, waiting};
 use crate::support::loops::LoopGuard;
 use crate::support::window::blank_app;
-use crate::support::window::frame_text::{blank, now_lines};
+use crate::support::window::frame_text::blank;
 use granary::cluster::action::MessageFilter;
 use granary::cluster::{
     Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
@@ -26,6 +26,7 @@ use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
 use granary::tui::screen::draw::draw;
+use granary::tui::state::Pane;
 use std::cmp::Reverse;
 
 pub const NOW: &str = "sentence of Now";
@@ -968,7 +969,7 @@ pub fn check(
     let layout = view.arrange((80, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);
-    let lines = now_lines(&frame);
+    let lines = lines_in(&frame, layout.inner(Pane::Now));
     let Some((keys, lines)) = lines.split_last() else { return Ok(()) };
     let shown = lines.join(" ");
     demand!(!shown.trim().is_empty(), "Now is blank");

@@ -1,39 +1,38 @@
-//! What the picture claims without words, read from drawn panes: terms and check marks, what is committed, snapshots, the number of
-//! keys, and the election timers.
+//! What the placed rows claim: terms, what is committed or in conflict, snapshots, timers, and the counts in their remarks.
+//! `tests/tui/picture/reader.rs` checks that they are painted as they are placed.
 
 use super::super::leases;
-use super::super::state::{Server, Verdict};
+use super::super::state::{Role, Server, Verdict};
 use super::coverage::Coverage;
-use super::pane_text::{WIDTH, drawn, fold_over, index_over, numbers, plain_app};
+use super::pane_text::{numbers, numbers_after, remarks_on, text_of};
 use super::predictions;
 use super::truth::{Truth, image};
-use crate::support::card_reader::cards_in;
-use crate::support::window::frame_text::blank;
+use crate::support::window::blank_app;
+use crate::support::window::frame_text::{blank, text};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::play::Run;
 use granary::session::Simulation;
-use granary::tui::cluster_panes::{logs, network};
-use ratatui::buffer::{Buffer, Cell};
-use ratatui::layout::{Position, Rect};
-use std::collections::BTreeMap;
+use granary::tui::toolkit::picture::placed::{Form, Ink, Mark, Part, Placed, PlacedEntry};
+use granary::tui::toolkit::picture::{fit, paint};
+use ratatui::layout::Rect;
 
 pub const KINDS: &[&str] =
-    &[CHECK_MARK, NO_CHECK_MARK, FOLD, COMMITTED_INDEX, SNAPSHOT_BOX, TIMER_NUMBER, BAR, FIRST_BAR];
+    &[COMMITTED, UNCOMMITTED, FOLD, NO_COMMIT, SNAPSHOT, TIMER, TIMER_LINE, FIRST_TIMER, COPIES];
+/// A conflict is over within a few ticks, so [`super::repair`] demands that this kind is judged.
+pub const CONFLICT: &str = "conflict mark";
 
-const CHECK_MARK: &str = "check mark";
-const NO_CHECK_MARK: &str = "no check mark";
+const COMMITTED: &str = "committed entry";
+const UNCOMMITTED: &str = "uncommitted entry";
 const FOLD: &str = "fold";
-const COMMITTED_INDEX: &str = "committed index in the title";
-const SNAPSHOT_BOX: &str = "snapshot box";
-const TIMER_NUMBER: &str = "timer in the table";
-const BAR: &str = "bar";
-const FIRST_BAR: &str = "bar that is first";
+const NO_COMMIT: &str = "no known commit";
+const SNAPSHOT: &str = "snapshot box";
+const TIMER: &str = "timer in a row";
+const TIMER_LINE: &str = "line of a timer";
+const FIRST_TIMER: &str = "timer that is first";
+const COPIES: &str = "copies in a remark";
 
-const TIMER_COLUMNS: std::ops::Range<usize> = 24..29;
-const NETWORK_HEIGHT: u16 = 60;
-
-type Rows = Vec<Vec<char>>;
+const WIDTH: u16 = 200;
 
 pub fn check(
     simulation: &Simulation,
@@ -41,18 +40,16 @@ pub fn check(
     truth: &Truth,
     coverage: &mut Coverage,
 ) -> Verdict {
-    let app = plain_app();
+    let app = blank_app();
     let view = app.view_of(simulation);
-    let servers = u16::try_from(run.view().node_count()).expect("a small cluster");
-    let table = drawn(&logs::PANE, &view, 2 * servers + 1);
-    let heading = (logs::PANE.title)(&view, WIDTH).says.to_string();
-    let mut network = blank(Rect::new(0, 0, WIDTH, NETWORK_HEIGHT));
-    (network::PANE.draw)(&view, network.area, &mut network);
-    let mut judge = Judge { run, truth, coverage, table: &table };
-    judge.all(&heading, &network).map_err(|why| {
-        let rows: Vec<_> =
-            table.iter().cloned().chain(rows_of(&network)).map(String::from_iter).collect();
-        format!("{why}, in\n{heading}\n{}", rows.join("\n"))
+    let picture = view.window_picture();
+    let area = Rect::new(0, 0, WIDTH, fit::rows_height(picture.rows.len(), 2) + 1);
+    let rows = view.place_rows(&picture, area);
+    let legend = text_of(&fit::legend(&picture, &rows, &app.preferences.theme, area), Part::Legend);
+    Judge { run, truth, coverage, rows: &rows }.all(&legend).map_err(|why| {
+        let mut frame = blank(area);
+        paint(&rows, &app.preferences.theme, &mut frame);
+        format!("{why}, in\n{legend}\n{}", text(&frame))
     })
 }
 
@@ -60,161 +57,146 @@ struct Judge<'a> {
     run: &'a Run,
     truth: &'a Truth,
     coverage: &'a mut Coverage,
-    table: &'a Rows,
+    rows: &'a Placed,
 }
 
-impl<'a> Judge<'a> {
-    fn all(&mut self, heading: &str, network: &Buffer) -> Verdict {
-        self.committed_index(heading)?;
-        let mut ticks_left = BTreeMap::new();
+impl Judge<'_> {
+    fn all(&mut self, legend: &str) -> Verdict {
+        if legend.contains("nothing is known to be committed") && self.truth.is_safe {
+            demand!(self.truth.committed_index() == 0, "an entry is committed");
+            self.coverage.judged(NO_COMMIT);
+        }
+        for entry in &self.rows.entries {
+            let s = self.truth.server(entry.server);
+            let is_snapshot = entry.indexes.end().0 <= image(s).covered;
+            let verdict = if is_snapshot { self.snapshot(entry, s) } else { self.entry(entry, s) };
+            verdict.map_err(|why| format!("{}'s #{}: {why}", entry.server, entry.indexes.end()))?;
+        }
+        let mut lines = Vec::new();
         for s in self.truth.spec.servers.values() {
-            self.entries(s)?;
-            self.snapshot(s)?;
-            if let Some(ticks) = self.timer_number(s)? {
-                ticks_left.insert(s.id, ticks);
-            }
+            self.remarks(s).map_err(|why| format!("s{}: {why}", s.id))?;
+            lines.extend(self.timer(s)?.map(|ticks| (ticks, self.timer_length(s))));
         }
-        self.bars(network, &ticks_left)
-    }
-
-    fn row(&self, s: &Server) -> &'a [char] {
-        &self.table[usize::try_from(2 * s.id - 1).expect("a small cluster")]
-    }
-
-    fn entries(&mut self, s: &Server) -> Verdict {
-        let row = self.row(s);
-        for column in (0..row.len() - 1).filter(|column| matches!(row[*column], '▏' | '!')) {
-            // Terms are aligned to the right.
-            let start =
-                column + 1 + row[column + 1..].iter().take_while(|sign| **sign == ' ').count();
-            let digits: String =
-                row[start..].iter().take_while(|sign| sign.is_ascii_digit()).collect();
-            let Ok(term) = digits.parse() else { continue };
-            let indexes = fold_over(&self.table[0], column)
-                .or_else(|| index_over(&self.table[0], row, column).map(|index| index..=index))
-                .ok_or_else(|| format!("s{}'s cell in column {column} has no index", s.id))?;
-            for index in indexes.clone() {
-                let has_term = image(s).term_at(index) == Some(term);
-                demand!(has_term, "s{} #{index} is not from term {term}", s.id);
-            }
-            let index = *indexes.end();
-            if *indexes.start() < index {
-                self.coverage.judged(FOLD);
-            }
-            let rest = &row[start + digits.len()..];
-            let has_mark = rest[0] == '✓';
-            demand!(has_mark == (s.up && index <= s.commit), "the mark of s{} #{index}", s.id);
-            let position = LogPosition { index: Index(index), term: Term(term) };
-            let is_true = !has_mark || !self.truth.is_safe || self.truth.is_committed(position);
-            demand!(is_true, "s{} #{index} is not committed", s.id);
-            self.coverage.judged(if has_mark { CHECK_MARK } else { NO_CHECK_MARK });
+        lines.sort_unstable();
+        for pair in lines.windows(2) {
+            let [(ticks, length), (next_ticks, next_length)] = [pair[0], pair[1]];
+            let is_on_scale =
+                if ticks == next_ticks { length == next_length } else { length <= next_length };
+            // A longer number takes its room from the line.
+            demand!(is_on_scale || next_ticks > 99, "the timers have different scales: {lines:?}");
+            self.coverage.judged(TIMER_LINE);
         }
         Ok(())
     }
 
-    fn committed_index(&mut self, heading: &str) -> Verdict {
-        let shown = if let Some((_, index)) = heading.split_once("committed up to #") {
-            numbers(index).first().copied()
-        } else if heading.contains("nothing is known to be committed") {
-            Some(0)
-        } else {
-            return Ok(());
-        };
-        if self.truth.is_safe {
-            demand!(shown == Some(self.truth.committed_index()), "the title says {shown:?}");
-            self.coverage.judged(COMMITTED_INDEX);
-        } else {
-            self.coverage.waived(COMMITTED_INDEX, "an invariant is violated");
+    fn is_committed(&self, s: &Server, index: u64) -> bool {
+        let term = Term(image(s).term_at(index).unwrap_or_default());
+        self.truth.is_committed(LogPosition { index: Index(index), term })
+    }
+
+    fn entry(&mut self, entry: &PlacedEntry, s: &Server) -> Verdict {
+        let (first, last) = (entry.indexes.start().0, entry.indexes.end().0);
+        let is_in_bar = matches!(entry.form, Form::BarStart | Form::Bar);
+        let is_conflict = entry.mark == Some(Mark::Conflict);
+        for index in first..=last {
+            demand!(image(s).term_at(index) == entry.term.map(|it| it.0), "the term is wrong");
+            demand!(is_in_bar == (s.up && index <= s.commit), "its commitIndex is {}", s.commit);
         }
+        let ends_bar = is_in_bar && last == s.commit && !is_conflict;
+        demand!((entry.mark == Some(Mark::Committed)) == ends_bar, "the check mark is wrong");
+        if first < last {
+            self.coverage.judged(FOLD);
+        }
+        let kind = if is_in_bar { COMMITTED } else { UNCOMMITTED };
+        if !self.truth.is_safe {
+            self.coverage.waived(kind, "an invariant is violated");
+            return Ok(());
+        }
+        demand!(!is_in_bar || self.is_committed(s, last), "it is not committed");
+        for index in [first, last] {
+            let mut decided = image(s).covered + 1..=index.min(self.truth.committed_index());
+            let is_doomed = decided.any(|index| !self.is_committed(s, index));
+            demand!(is_conflict == is_doomed, "the conflict mark is wrong");
+        }
+        self.coverage.judged(if is_conflict { CONFLICT } else { kind });
         Ok(())
     }
 
-    fn snapshot(&mut self, s: &Server) -> Verdict {
-        let row = String::from_iter(self.row(s));
-        let Some((_, text)) = row.split_once("▏snapshot").or_else(|| row.split_once("▏~"))
-        else {
-            return Ok(());
-        };
-        let text = text.split(['▏', '!', '»', '✗', '✓']).next().unwrap_or_default();
-        let Some((_, position)) = text.rsplit_once('#') else { return Ok(()) };
+    fn snapshot(&mut self, entry: &PlacedEntry, s: &Server) -> Verdict {
         // The second Raft keeps its whole log, where a leader can overwrite what was applied without being committed.
         if !self.truth.is_safe {
-            self.coverage.waived(SNAPSHOT_BOX, "an invariant is violated");
+            self.coverage.waived(SNAPSHOT, "an invariant is violated");
             return Ok(());
         }
         let covered = image(s).covered;
-        let expected = [covered, image(s).term_at(covered).unwrap_or_default()];
-        demand!(
-            numbers(position).starts_with(&expected),
-            "s{}'s snapshot ends at {expected:?}",
-            s.id
-        );
-        self.coverage.judged(SNAPSHOT_BOX);
+        let has_term = entry.term.map(|term| term.0) == image(s).term_at(covered);
+        let has_index = numbers(&entry.text).iter().all(|index| *index == covered);
+        demand!(has_term && has_index, "its snapshot ends at #{covered}");
+        self.coverage.judged(SNAPSHOT);
         Ok(())
     }
 
-    /// Judges the number in a server's timer column, and returns it if its timer is running.
-    fn timer_number(&mut self, s: &Server) -> Result<Option<u64>, String> {
-        let Ok(ticks) = String::from_iter(&self.row(s)[TIMER_COLUMNS]).trim().parse() else {
+    fn remarks(&mut self, s: &Server) -> Verdict {
+        let remarks = remarks_on(self.rows, s.id);
+        if let Some(said) = numbers_after(&remarks, "does not know of term ") {
+            let is_begun = !self.truth.servers_where(|it| image(it).term == said[0]).is_empty();
+            demand!(s.role == Role::Leader && s.term() < said[0] && is_begun, "it is not stale");
+        }
+        if let Some(said) = numbers_after(&remarks, "has entries up to #") {
+            demand!(said[0] == image(s).last_index(), "its log ends elsewhere");
+        }
+        if !self.truth.follows || !self.truth.rules.all_hold() || s.joint.is_some() {
+            return Ok(());
+        }
+        if let Some(said) = numbers_after(&remarks, "needs ") {
+            demand!(said[0] == s.voters.len() as u64 / 2 + 1, "that is not its majority");
+        }
+        if let Some(said) = numbers_after(&remarks, "knows of ") {
+            let copies = s.holders(said[1]).iter().filter(|id| s.voters.contains(id)).count();
+            demand!(said[..2] == [copies as u64, s.commit + 1], "it knows of {copies} copies");
+            self.coverage.judged(COPIES);
+        }
+        Ok(())
+    }
+
+    /// Judges the number in the timer's place, and returns it if it is that of a running election timer.
+    fn timer(&mut self, s: &Server) -> Result<Option<u64>, String> {
+        let id = NodeId(s.id);
+        let Some(label) = self.rows.labels.iter().find(|it| it.part == Part::Timer(id)) else {
+            demand!(s.timer.is_none(), "{id}'s timer is missing");
             return Ok(None);
         };
-        let Some((own_ticks, _)) = s.timer else { return Err(format!("s{} has no timer", s.id)) };
-        let node = self.run.view().node(NodeId(s.id)).expect("it has a row");
-        if s.paused || node.clock_rate() == 0 {
-            demand!(ticks == own_ticks, "s{}'s timer has stopped at {own_ticks}", s.id);
+        let Ok(ticks) = label.text.parse() else { return Ok(None) };
+        let clock_rate = self.run.view().node(id).expect("it has a row").clock_rate();
+        let Some((own_ticks, _)) = s.timer else {
+            if self.truth.rules.all_hold() {
+                let lease = leases::lease(s).ok_or(format!("{id} has neither timer nor lease"))?;
+                let left = leases::length(s) - lease.age;
+                demand!(ticks == left || clock_rate != 1000, "{id}'s lease has {left} ticks left");
+            }
+            return Ok(None);
+        };
+        if s.paused || clock_rate == 0 {
+            demand!(ticks == own_ticks, "{id}'s timer has stopped at {own_ticks}");
             return Ok(None);
         }
-        self.coverage
-            .count(TIMER_NUMBER, predictions::runs_out(self.run, self.truth, node.id(), ticks)?);
+        self.coverage.count(TIMER, predictions::runs_out(self.run, self.truth, id, ticks)?);
+        if label.ink == Ink::Strong {
+            demand!(predictions::times_out_first(self.run, id, ticks), "{id} is not first");
+            self.coverage.judged(FIRST_TIMER);
+        }
         Ok(Some(ticks))
     }
 
-    /// A card has a bar exactly while its server has a timer or a lease, and of two timers the one with more ticks is never shorter.
-    fn bars(&mut self, network: &Buffer, ticks_left: &BTreeMap<u64, u64>) -> Verdict {
-        let servers = &self.truth.spec.servers;
-        let cards = cards_in(&rows_of(network), servers.len()).ok_or("a server has no card")?;
-        let mut lengths = Vec::new();
-        for (s, card) in servers.values().zip(cards) {
-            if self.truth.rules.all_hold() {
-                let left = leases::lease(s).map(|lease| leases::length(s) - lease.age);
-                demand!(card.has_lease() == left.is_some(), "the lease of s{}", s.id);
-                let is_in_step =
-                    self.run.view().node(NodeId(s.id)).is_some_and(|it| it.clock_rate() == 1000);
-                let number = card.ticks().filter(|_| card.has_lease() && is_in_step);
-                demand!(number.is_none() || number == left, "s{}'s lease says {number:?}", s.id);
-            }
-            let has_timer_bar = card.bar().is_some() && !card.has_lease();
-            demand!(has_timer_bar == s.timer.is_some(), "the bar of s{}", s.id);
-            let (Some(&ticks), Some((halves, _))) = (ticks_left.get(&s.id), card.bar()) else {
-                continue;
-            };
-            demand!(card.ticks() == Some(ticks), "s{}'s bar says {:?}", s.id, card.ticks());
-            lengths.push((ticks, halves));
-            if card.is_highlighted(network, Position::ORIGIN) {
-                let is_first = predictions::times_out_first(self.run, NodeId(s.id), ticks);
-                demand!(is_first, "s{} is not first", s.id);
-                self.coverage.judged(FIRST_BAR);
-            }
-        }
-        lengths.sort_unstable();
-        for pair in lengths.windows(2) {
-            let [(ticks, halves), (next_ticks, next_halves)] = [pair[0], pair[1]];
-            let is_on_scale =
-                if ticks == next_ticks { halves == next_halves } else { halves <= next_halves };
-            demand!(is_on_scale, "the bars have different scales: {lengths:?}");
-            self.coverage.judged(BAR);
-        }
-        Ok(())
+    /// The cells of a timer's line that stand for the time that is left.
+    fn timer_length(&self, s: &Server) -> u16 {
+        let lines = self.rows.lines.iter().filter(|line| line.part == Part::Timer(NodeId(s.id)));
+        lines.filter(|line| line.ink != Ink::Rule).map(|line| line.area.width).sum()
     }
 }
 
-fn rows_of(buffer: &Buffer) -> Rows {
-    let sign = |cell: &Cell| cell.symbol().chars().next().unwrap_or(' ');
-    buffer.content.chunks(WIDTH.into()).map(|row| row.iter().map(sign).collect()).collect()
-}
-
 #[test]
-fn cells_are_judged_where_most_have_no_label() {
+fn long_logs_are_judged_in_their_folds() {
     let coverage = super::judge_end_of("cluster 3\npreset all log=[1x140 2x20]\nelect s1; settle");
-    assert!(coverage.has_judged(CHECK_MARK), "{coverage}");
+    assert!(coverage.has_judged(COMMITTED) && coverage.has_judged(FOLD), "{coverage}");
 }

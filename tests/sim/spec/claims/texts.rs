@@ -112,8 +112,10 @@ fn names_true_majorities(text: &str, claims: &[Claim]) -> Verdict {
 }
 
 pub fn is_sane(text: &str) -> Verdict {
-    // A frame pads its lines with spaces, also before the mark at the right edge of Why.
-    let lines = || text.lines().map(|line| line.trim_end().trim_end_matches("rule off").trim_end());
+    // A pane pads its lines with spaces, also before the mark at the right edge of Why.
+    let lines = || {
+        text.split(['\n', '│']).map(|line| line.trim_end().trim_end_matches("rule off").trim_end())
+    };
     let has = |phrase: &str| lines().any(|line| line.contains(phrase));
     let found = NEVER.iter().find(|phrase| has(phrase));
     demand!(found.is_none(), "it says {found:?}");

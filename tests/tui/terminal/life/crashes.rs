@@ -3,6 +3,7 @@
 use super::{repetitions, shell_in};
 use crate::support::environment::temp_folder;
 use crate::support::look::ClockState;
+use crate::support::look::server_row;
 use crate::support::pty::{Pty, signal, stats};
 use granary::play::parse_play;
 use std::fs::File;
@@ -108,14 +109,13 @@ fn assert_panic_is_handled(pty: Pty, folder: &Path) {
     assert_eq!(nodes_of(&line), nodes_of(&play));
 }
 
-/// The rows of the servers in a frame.
+/// The rows of the five servers in a frame.
 fn nodes_of(frame: &str) -> Vec<&str> {
-    let rows = frame.lines().filter(|line| {
-        ["● follower", "◆ CANDIDATE", "★ LEADER"].iter().any(|role| line.contains(role))
-    });
-    let rows: Vec<_> = rows.collect();
-    assert!(rows.len() >= 5, "{frame}");
-    rows
+    (1..=5)
+        .map(|server| {
+            server_row(frame, server).unwrap_or_else(|| panic!("no s{server} on:\n{frame}"))
+        })
+        .collect()
 }
 
 #[test]

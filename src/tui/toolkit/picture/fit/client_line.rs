@@ -48,9 +48,13 @@ pub fn client_line(
     let room = |shown_count: usize| {
         whole_room.saturating_sub(if waiting_beside(shown_count) > 0 { OVERFLOW_WIDTH } else { 0 })
     };
-    // A request is left out before the first one loses the reason for its state.
-    if shown.len() > 1 && wording_indexes(&shown, room(shown.len()))[0] > 1 {
-        shown.truncate(1);
+    // Clients of different servers can fare differently, so showing both matters more than the first one's reason.
+    if let [(first, _), (second, _)] = shown[..] {
+        let keeps_reason = wording_indexes(&shown, room(2))[0] < SHORTEST[0];
+        let both_fit = line_width(&shown, SHORTEST) <= room(2).into();
+        if !(keeps_reason || (both_fit && first.server != second.server)) {
+            shown.truncate(1);
+        }
     }
     let end = x + room(shown.len());
     let mut items: Vec<_> = shown.iter().zip(wording_indexes(&shown, room(shown.len()))).collect();

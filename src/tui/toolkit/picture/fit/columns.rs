@@ -6,8 +6,10 @@
 
 use super::{Context, Drawing};
 use crate::raft::ids::Index;
+use crate::raft::node::Role;
 use crate::tui::toolkit::pen::{cells, columns, digits};
 use crate::tui::toolkit::picture::{Compared, Content, Log, Picture, Tile, TileMarks};
+use std::cmp::Reverse;
 
 /// The columns that stand for indexes that are left out.
 pub(super) const GAP_WIDTH: u16 = 2;
@@ -15,6 +17,10 @@ pub(super) const GAP_WIDTH: u16 = 2;
 const COMMAND_WIDTHS: (u16, u16) = (12, 40);
 /// No column with a command is narrower than this.
 const COMMAND_COLUMN_MIN: u16 = 5;
+/// Old columns are left out to show at least this many commands: a conflicting one, and the newest.
+const COMMANDS_MIN: usize = 2;
+/// Wide logs show at least one command per this many cells.
+const ROOM_PER_COMMAND: u16 = 22;
 /// The shortest text of a snapshot.
 pub(super) const SNAPSHOT_WORD: &str = "snap";
 
@@ -35,6 +41,8 @@ struct Slot {
     first: Index,
     index: Index,
     rank: u64,
+    /// Like `rank`, for its command.
+    command_order: u64,
     /// The columns of its widest term, with the edges.
     bare_width: u16,
     commands: Vec<String>,
@@ -67,8 +75,14 @@ pub(super) fn choose(context: &Context<'_>, room: u16, edges: u16) -> Vec<Column
     // If the start of the logs is left out anyway, commands matter more than further old entries.
     let is_whole = planner.slots.first().is_none_or(|slot| slot.first == Index::FIRST);
     let with_all = planner.with_all_slots(command_count);
-    let with_fewer = (!is_whole || with_all.is_none()).then(|| planner.with_fewer_slots());
     let commands_in = |spans: &Vec<Span>| spans.iter().filter(|span| span.has_commands).count();
+    let is_short = with_all.as_ref().is_none_or(|spans| {
+        commands_in(spans) < command_count.min(usize::from(room / ROOM_PER_COMMAND))
+    });
+    let with_fewer = (!is_whole || is_short).then(|| planner.with_fewer_slots());
+
+    // Leaving columns out must gain a command.
+    let with_all = with_all.or_else(|| planner.with_all_slots(command_count.min(1)));
     let spans = with_fewer.into_iter().chain(with_all).max_by_key(commands_in).unwrap_or_default();
     let mut columns: Vec<_> = spans.iter().map(|span| planner.column(*span)).collect();
     if let Some(first) = columns.first_mut() {
@@ -101,10 +115,17 @@ fn slots(drawing: Drawing<'_>, edges: u16) -> Vec<Slot> {
     let mut anchors: Vec<Index> = chosen.into_iter().collect();
     anchors.extend(logs().filter_map(|log| log.first_conflict).min());
     anchors.extend(logs().filter_map(first_pointed).min());
-    anchors.extend(&highlighted);
     anchors.extend(logs().filter_map(|log| Some(log.deleted.as_ref()?.first.index)).min());
+    anchors.extend(newest_writes(picture).filter(|_| chosen.is_none()));
     let centre = chosen.unwrap_or(picture.last_index());
-    let rank = |index: Index| match anchors.iter().position(|anchor| *anchor == index) {
+    // A check compares terms, so its index needs a column but no command. A command there would move the columns at each step.
+    let command_anchors = anchors.clone();
+    let position = anchors.len().min(1 + usize::from(chosen.is_some()));
+    anchors.splice(position..position, highlighted.iter().copied());
+    let rank = |anchors: &[Index], index: Index| match anchors
+        .iter()
+        .position(|anchor| *anchor == index)
+    {
         Some(position) => position as u64,
         None => (anchors.len() as u64).saturating_add(index.0.abs_diff(centre.0)),
     };
@@ -120,7 +141,8 @@ fn slots(drawing: Drawing<'_>, edges: u16) -> Vec<Slot> {
         slots.push(Slot {
             first,
             index,
-            rank: rank(index),
+            rank: rank(&anchors, index),
+            command_order: rank(&command_anchors, index),
             bare_width: terms.max().unwrap_or(1) + edges,
             commands: Vec::new(),
             command_rank: None,
@@ -128,6 +150,15 @@ fn slots(drawing: Drawing<'_>, edges: u16) -> Vec<Slot> {
         });
     }
     slots
+}
+
+/// The index of each leader's newest write, which a no-op or another leader's longer log would displace.
+fn newest_writes(picture: &Picture<'_>) -> impl Iterator<Item = Index> {
+    let mut leaders: Vec<_> =
+        picture.rows.iter().filter(|row| row.status.role == Some(Role::Leader)).collect();
+    leaders.sort_by_key(|row| Reverse(row.term));
+    let is_write = |tile: &&Tile<'_>| matches!(tile.content, Content::Command(..));
+    leaders.into_iter().filter_map(move |row| Some(row.log.tiles.iter().rfind(is_write)?.index))
 }
 
 /// The indexes of the listed entries and of the ends of snapshots, unless some log has an entry there that is not listed.
@@ -156,7 +187,12 @@ impl Planner<'_> {
     fn add_commands(&mut self, context: &Context<'_>) -> usize {
         let command_width = (self.room / 3).clamp(COMMAND_WIDTHS.0, COMMAND_WIDTHS.1);
         let mut by_rank: Vec<_> = self.slots.iter_mut().collect();
-        by_rank.sort_by_key(|slot| slot.rank);
+        // The word on a no-op matters less than any command.
+        let rows = &self.picture.rows;
+        let has_only_noops = |index: Index| {
+            rows.iter().filter_map(|row| row.log.tile(index)).all(|it| it.content == Content::Noop)
+        };
+        by_rank.sort_by_cached_key(|slot| (has_only_noops(slot.index), slot.command_order));
         let (mut count, mut used) = (0, 0_u16);
         for slot in by_rank {
             if used.saturating_add(COMMAND_COLUMN_MIN) > self.room {
@@ -174,24 +210,29 @@ impl Planner<'_> {
     }
 
     /// The spans with as many commands as fit without leaving a slot out. `None` if the slots do not fit even with
-    /// one command.
+    /// the fewest commands.
     fn with_all_slots(&self, command_count: usize) -> Option<Vec<Span>> {
-        let counts = (command_count.min(1)..=command_count).rev();
+        let counts = (command_count.min(COMMANDS_MIN)..=command_count).rev();
         let plans = counts.flat_map(|count| [(count, false), (count, true)]);
         let mut plans = plans.map(|(count, folds)| self.spans(count, folds));
         plans.find(|spans| self.width(spans) <= self.room)
     }
 
-    /// Folded spans, of which those with commands take at most two thirds of the room. The least important ones are left
+    /// Folded spans, of which those with commands take about two thirds of the room. The least important ones are left
     /// out.
     fn with_fewer_slots(&self) -> Vec<Span> {
         let mut with_commands: Vec<_> =
             self.slots.iter().filter(|slot| slot.command_rank.is_some()).collect();
         with_commands.sort_by_key(|slot| slot.command_rank);
         let mut used = 0_u16;
-        let fitting = with_commands.iter().take_while(|slot| {
+        let fitting = with_commands.iter().enumerate().take_while(|(position, slot)| {
             used = used.saturating_add(slot.full_width());
-            used <= self.room / 3 * 2
+            let room = if *position < COMMANDS_MIN {
+                self.room.saturating_sub(3 * GAP_WIDTH)
+            } else {
+                self.room / 3 * 2
+            };
+            used <= room
         });
         let folds = true;
         let mut spans = self.spans(fitting.count(), folds);
@@ -228,7 +269,7 @@ impl Planner<'_> {
             // A folded entry has an ellipsis after its term.
             let folded_width = (run[0].bare_width + 2)
                 .max(self.heading_width(run[0].first, run[run.len() - 1].index));
-            if run.len() > 1
+            if run.len() > 2
                 && u32::from(folded_width) < singles.clone().map(|it| u32::from(it.width)).sum()
             {
                 spans.push(Span {

@@ -51,7 +51,7 @@ fn items(picture: &Picture<'_>, rows: &Placed, theme: &Theme) -> Vec<[Phrase; 2]
                 items.push(item(check, Ink::Strong, ["committed and applied", "applied"]));
             }
         }
-        Source::Run if has(Mark::Committed) => {
+        Source::Run | Source::GivenLogs { .. } if has(Mark::Committed) => {
             items.push(item(check, Ink::Strong, ["committed up to here", "committed"]));
         }
         Source::Run if picture.committed == Index::ZERO && !rows.entries.is_empty() => {

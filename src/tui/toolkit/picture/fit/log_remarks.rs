@@ -1,20 +1,51 @@
-//! Words the remark on a server's log: a failed check, a deletion, a leader's `nextIndex`, or what is out of sight.
+//! Words the remark on a server's log: a failed check, a deletion, a leader's `nextIndex`, a refused vote, or what is out
+//! of sight.
 
 use super::remarks::{Remark, Wording};
 use super::{Context, short_names};
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::text::join_with;
 use crate::tui::toolkit::picture::placed::{Ink, Phrase, Placed};
-use crate::tui::toolkit::picture::{Check, Compared, Deleted, Picture, PrevEntry, Row};
+use crate::tui::toolkit::picture::{Check, Compared, Deleted, Picture, PrevEntry, Row, Tag};
 
 /// The most important remark. `placed` has the columns.
 pub(super) fn of(context: &Context<'_>, row: &Row<'_>, placed: &Placed) -> Option<Remark> {
     let picture = context.picture;
     rejection(picture, row)
-        .or_else(|| row.log.deleted.as_ref().map(|deleted| deletion(picture, row, deleted)))
-        .or_else(|| lost_snapshot(row))
+        .or_else(|| lost_snapshot(picture, row))
+        .or_else(|| row.log.deleted.as_ref().map(|deleted| deletion(context, row, deleted)))
         .or_else(|| next_index(picture, row))
+        .or_else(|| refusal(row))
         .or_else(|| hidden_end(picture, row, placed))
         .or_else(|| unsynced(picture, row))
+}
+
+/// The phrase of a play's text that is about this row.
+pub(super) fn tag(context: &Context<'_>, row: &Row<'_>) -> Option<Remark> {
+    let Tag { phrase, predicate, index } = row.tag.as_ref()?;
+    let [arrow, _] = context.drawing.theme.arrows();
+    let behind = |text: &str| Some(Phrase::of(format!("{arrow} {text}"), Ink::Strong));
+    let hanging = Some(Phrase::of(phrase, Ink::Strong));
+    // Behind the log, the arrow would point at the wrong entry.
+    let hangs_first =
+        index.is_some_and(|index| index < row.log.last_index) && context.seating.pitch > 1;
+    let wordings = vec![
+        Wording { behind_log: behind(phrase).filter(|_| !hangs_first), hanging, on_branch: None },
+        Wording { behind_log: behind(predicate.as_ref().unwrap_or(phrase)), ..Wording::default() },
+    ];
+    Some(Remark { index: *index, wordings })
+}
+
+fn refusal(row: &Row<'_>) -> Option<Remark> {
+    let reason = match row.refused.len() {
+        0 => return None,
+        1 => "whose log is behind",
+        _ => "whose logs are behind",
+    };
+    let refusal = format!("refused {}", join_with("and", row.refused.iter()));
+    let texts = [format!("{refusal}, {reason}"), refusal];
+    let wordings = texts.map(|text| Wording::about(&row.name, Phrase::of(text, Ink::Text)));
+    Some(Remark { index: Some(row.log.last_index), wordings: wordings.into() })
 }
 
 fn checks<'a>(picture: &'a Picture<'_>) -> &'a [Check] {
@@ -62,7 +93,8 @@ fn rejection(picture: &Picture<'_>, row: &Row<'_>) -> Option<Remark> {
     (servers.iter().next() == Some(row.server)).then_some(remark)
 }
 
-fn deletion(picture: &Picture<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Remark {
+fn deletion(context: &Context<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Remark {
+    let picture = context.picture;
     let ink = if deleted.is_loss { Ink::Alert } else { Ink::Label };
     let indexes = picture.written_range(deleted.first.index, deleted.last.index);
     let old_term = deleted.first.term;
@@ -74,13 +106,18 @@ fn deletion(picture: &Picture<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Rema
     };
     let parts = [(&*deleted.name, &*cause), (&*indexes, &*cause), (&*indexes, "")];
     let mut wordings: Vec<_> = parts.map(wording).into();
-    wordings.push(Wording::behind_log(Phrase::of(deleted.verb(), ink)));
+    wordings.push(Wording::behind_log(
+        Phrase::of(format!("{} ", context.drawing.theme.signs.lost), ink).and(indexes, Ink::Struck),
+    ));
     Remark { index: Some(deleted.first.index), wordings }
 }
 
-fn lost_snapshot(row: &Row<'_>) -> Option<Remark> {
-    let last = row.log.lost_snapshot?;
-    let texts = [format!("lost its snapshot up to #{last}"), "lost its snapshot".to_owned()];
+fn lost_snapshot(picture: &Picture<'_>, row: &Row<'_>) -> Option<Remark> {
+    let snapshot = row.log.lost_snapshot?;
+    let last =
+        row.log.deleted.as_ref().map_or(snapshot, |deleted| deleted.last.index.max(snapshot));
+    let lost = format!("lost {}", picture.written_range(Index::FIRST, last));
+    let texts = [format!("{lost}, including its snapshot"), lost];
     let wordings = texts.map(|text| Wording::about(&row.name, Phrase::of(text, Ink::Alert)));
     Some(Remark { index: None, wordings: wordings.into() })
 }

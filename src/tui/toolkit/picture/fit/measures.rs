@@ -1,5 +1,6 @@
 //! The horizontal measures of the rows. They depend only on the width, the names and the digits of the highest term.
 
+use super::plates::condition_word;
 use crate::tui::toolkit::pen::{columns, digits};
 use crate::tui::toolkit::picture::{Picture, Row, Source};
 use ratatui::layout::Rect;
@@ -42,7 +43,10 @@ impl Measures {
         let highest_term = picture.rows.iter().filter_map(|row| row.term).max();
         let (branch_width, timer_width, applied_width) = match picture.source {
             Source::Run => (branch_width, timer_width, 0),
-            Source::GivenLogs { .. } => (0, SIZES[SIZES.len() - 1].2, 0),
+            Source::GivenLogs { .. } => {
+                let words = picture.rows.iter().filter_map(condition_word);
+                (0, words.map(|(word, _)| columns(word)).max().unwrap_or(0), 0)
+            }
             Source::Trace { .. } => {
                 (branch_width, name_width.max(VOTE_WIDTH_MIN), gap * APPLIED_WIDTH)
             }

@@ -14,15 +14,18 @@ pub(super) struct WireMessage<'a> {
 }
 
 /// The messages that are drawn, most important first: the chosen one, then the notable ones in the order of arrival.
-/// A routine message that is lost to a cut or a crash is left out, because the picture shows that fault already.
+/// A message that is lost to a split is left out, as is a routine one that is lost to a cut or a crash, because
+/// the picture shows that fault already.
 pub(super) fn in_order<'a>(picture: &'a Picture<'a>) -> Vec<WireMessage<'a>> {
-    let chosen = picture.selection.and_then(|selection| selection.message);
     let mut traffic = Vec::new();
     for wire in &picture.network.wires {
         for message in &wire.messages {
-            let item = WireMessage { wire, message, is_chosen: chosen == Some(message.number) };
+            let item =
+                WireMessage { wire, message, is_chosen: picture.subject == Some(message.number) };
             let is_doomed = wire.fault.is_some() || picture.row(wire.to).is_some_and(Row::is_down);
-            if !(item.is_lost() && message.is_routine && is_doomed) {
+            let is_explained =
+                (message.is_routine && is_doomed) || picture.network.separates(wire.from, wire.to);
+            if item.is_chosen || !(item.is_lost() && is_explained) {
                 traffic.push(item);
             }
         }
@@ -30,7 +33,7 @@ pub(super) fn in_order<'a>(picture: &'a Picture<'a>) -> Vec<WireMessage<'a>> {
     traffic.sort_by_key(|item| {
         let due = match item.message.transit {
             Transit::Moving { due, .. } => due,
-            Transit::Held | Transit::Lost => Tick(u64::MAX),
+            Transit::Held | Transit::Arrived | Transit::Lost => Tick(u64::MAX),
         };
         (!item.is_chosen, item.message.is_routine, item.is_lost(), due, item.message.number)
     });
@@ -95,7 +98,13 @@ impl WireMessage<'_> {
             return Vec::new();
         }
         let Some((_, summary)) = self.message.contents else {
-            return if self.is_reply() { fixed(&["reply"]) } else { Vec::new() };
+            let is_vote =
+                matches!(self.message.kind, MessageKind::VoteReply | MessageKind::PreVoteReply);
+            return if is_vote || (self.is_reply() && self.is_chosen) {
+                fixed(&["reply"])
+            } else {
+                Vec::new()
+            };
         };
         match summary {
             _ if self.is_refusal() => fixed(&["no"]),
@@ -105,10 +114,7 @@ impl WireMessage<'_> {
             MessageSummary::Append { prev, count: 0, .. } if self.is_checked(picture) => {
                 vec![format!("check {}", entry(prev.index)), "check".to_owned()]
             }
-            MessageSummary::Append { count: 0, .. } if self.is_chosen => {
-                fixed(&["heartbeat", "beat"])
-            }
-            MessageSummary::Append { count: 0, .. } => Vec::new(),
+            MessageSummary::Append { count: 0, .. } => fixed(&["heartbeat", "beat"]),
             MessageSummary::Append { prev, count, .. } => {
                 vec![picture.written_range(prev.index.next(), prev.index.plus(count))]
             }

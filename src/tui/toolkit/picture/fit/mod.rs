@@ -1,7 +1,7 @@
 //! Places the parts of a [`Picture`] in areas of the screen. Only this module knows their sizes.
 //!
 //! Begin with [`rows`], which draws each server once: its wire, name, role, term, timer and log. The other parts are
-//! the [`status_line()`], the [`client_line()`], the [`store()`] and the [`ring()`].
+//! the [`status_line()`], the [`client_line()`] and the [`ring()`].
 //!
 //! Where room is short, a text has shorter wordings, and the first that fits is used. Nothing searches for room.
 
@@ -19,16 +19,16 @@ mod ring;
 mod role_remarks;
 mod seating;
 mod status_line;
-mod store;
+
 mod wires;
 
 pub use client_line::{RequestWords, client_line};
 pub use legend::legend;
 pub(crate) use measures::NAME_WIDTH_MAX;
+
 pub use ring::ring;
 pub use seating::{PITCH_MAX, rows_height};
 pub use status_line::status_line;
-pub use store::{StoreWords, store};
 
 use super::placed::Placed;
 use super::{Content, Message, Picture, Source};
@@ -53,6 +53,8 @@ pub struct Drawing<'a> {
     pub progress: &'a dyn Fn(&Message) -> f64,
     /// The index that matters most, if that is not the newest.
     pub focus: Option<Index>,
+    /// Lines are kept for this many rows, so that none moves when a server is added.
+    pub rows_min: usize,
 }
 
 /// What all parts of the rows share.
@@ -71,9 +73,14 @@ pub fn rows(drawing: Drawing<'_>, area: Rect) -> Placed {
     let measures = Measures::of(picture, area);
     let mut tiles = picture.rows.iter().flat_map(|row| &row.log.tiles);
     let is_figure = tiles.any(|tile| tile.content == Content::Blank);
-    let context =
-        Context { drawing, picture, measures, seating: Seating::of(picture, area), is_figure };
-    let mut placed = Placed::new(area);
+    let context = Context {
+        drawing,
+        picture,
+        measures,
+        seating: Seating::of(picture, drawing.rows_min, area),
+        is_figure,
+    };
+    let mut placed = Placed { logs_x: context.measures.logs.start, ..Placed::new(area) };
     plates::place(&context, &mut placed);
     entries::place(&context, &mut placed);
     if !matches!(picture.source, Source::GivenLogs { .. }) {

@@ -2,7 +2,7 @@
 
 use super::Context;
 use super::measures::{title, width};
-use super::seating::Seat;
+use super::seating::{Seat, Seating};
 use crate::raft::node::Role;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::picture::placed::{Ink, Part, Placed};
@@ -22,6 +22,14 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
             place_vote_and_applied(context, seat, placed);
         } else {
             place_timer_or_word(context, seat, placed);
+        }
+    }
+    let Seating { seats, has_more, .. } = &context.seating;
+    let ends = [seats.first(), seats.last()].into_iter().zip(context.drawing.theme.signs.beyond);
+    for ((seat, sign), has_more) in ends.zip(has_more) {
+        let position = seat.map(|seat| (context.measures.trunk, seat.y));
+        if let Some(position) = position.filter(|it| *has_more && placed.is_free(*it, 1)) {
+            placed.put(position, sign, Ink::Strong, Part::Trunk);
         }
     }
     let selected = context.picture.selection.and_then(|it| context.seating.seat(it.server));
@@ -96,7 +104,7 @@ fn place_plate(context: &Context<'_>, &Seat { row, y, .. }: &Seat<'_>, placed: &
 }
 
 /// What a server's role does not say about it. It takes the timer's place.
-fn condition_word(row: &Row<'_>) -> Option<(&'static str, Ink)> {
+pub(super) fn condition_word(row: &Row<'_>) -> Option<(&'static str, Ink)> {
     Some(match row.status.condition {
         Some(Condition::Stale) => ("stale", Ink::Warning),
         Some(Condition::Paused) => ("paused", Ink::Warning),
@@ -115,7 +123,9 @@ fn condition_word(row: &Row<'_>) -> Option<(&'static str, Ink)> {
 fn place_timer_or_word(context: &Context<'_>, seat: &Seat<'_>, placed: &mut Placed) {
     let row = seat.row;
     let lease = row.lease.filter(|lease| lease.ticks_left > 0);
-    if let Some((word, ink)) = condition_word(row) {
+    // A lease matters most once its leader is cut off. The badge and the remark still show that it is cut off.
+    let has_running_lease = lease.is_some_and(|it| it.state == TimerState::Running);
+    if let Some((word, ink)) = condition_word(row).filter(|_| !has_running_lease) {
         placed.put((context.measures.timer.start, seat.y), word, ink, Part::Timer(row.server));
     } else if let Some(timer) = lease.or(row.timer) {
         place_timer(context, seat, timer, placed);

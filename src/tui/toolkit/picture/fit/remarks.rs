@@ -1,13 +1,14 @@
-//! Places the remarks on the rows. A row has at most one on its log and one on its role.
+//! Places the remarks on the rows. A row has at most one on its log, one on its role, and one from a play's text.
 //!
 //! A remark stands behind its row's log where it fits. Otherwise it hangs on the line below, from its entry or its role,
-//! and begins with its server's name. [`super::log_remarks`] and [`super::role_remarks`] have the words.
+//! and begins with its server's name. Rows that are one line apart share a last line instead.
+//! [`super::log_remarks`] and [`super::role_remarks`] have the words.
 
 use super::entries::term_x;
 use super::measures::width;
 use super::seating::Seat;
 use super::{Context, log_remarks, role_remarks};
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, NodeId};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::picture::placed::{Ink, Part, Phrase, Placed};
 use ratatui::layout::Rect;
@@ -42,22 +43,25 @@ impl Wording {
 }
 
 pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
-    for seat in &context.seating.seats {
-        let on_log = log_remarks::of(context, seat.row, placed);
-        for remark in on_log.into_iter().chain([role_remarks::of(context, seat.row)]) {
-            let position_and_phrase = |wording: Wording| {
-                let behind =
-                    wording.behind_log.and_then(|it| behind_log(context, seat, it, placed));
-                behind
-                    .or_else(|| hanging(context, seat, remark.index, &wording.hanging?, placed))
-                    .or_else(|| on_branch(context, seat, wording.on_branch?, placed))
-            };
-            if let Some((position, phrase)) =
-                remark.wordings.into_iter().find_map(position_and_phrase)
-            {
-                placed.write(position, phrase, Part::Remark(seat.row.server));
-            }
+    let seats = &context.seating.seats;
+    for seat in seats {
+        if let Some(tag) = log_remarks::tag(context, seat.row) {
+            place_near_row(context, seat, &tag, placed);
         }
+    }
+    // A remark on a log takes the shared line before it gives up any words.
+    for seat in seats {
+        let Some(Remark { index, wordings }) = log_remarks::of(context, seat.row, placed) else {
+            continue;
+        };
+        let spot = wordings.iter().find_map(|it| {
+            on_own_row(context, seat, index, it, placed)
+                .or_else(|| on_shared_line(context, it, placed))
+        });
+        write(spot, seat.row.server, placed);
+    }
+    for seat in seats {
+        place_near_row(context, seat, &role_remarks::of(context, seat.row), placed);
     }
     let position = (context.measures.logs.start + 1, placed.area.y);
     if let Some(heading) = role_remarks::ballot_heading(context.picture)
@@ -67,6 +71,44 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
     }
 }
 
+/// Uses the shared line only if no wording fits on the remark's own row.
+fn place_near_row(context: &Context<'_>, seat: &Seat<'_>, remark: &Remark, placed: &mut Placed) {
+    let wordings = || remark.wordings.iter();
+    let own = wordings().find_map(|it| on_own_row(context, seat, remark.index, it, placed));
+    let spot = own.or_else(|| wordings().find_map(|it| on_shared_line(context, it, placed)));
+    write(spot, seat.row.server, placed);
+}
+
+fn write(spot: Spot, server: NodeId, placed: &mut Placed) {
+    if let Some((position, phrase)) = spot {
+        placed.write(position, phrase, Part::Remark(server));
+    }
+}
+
+fn on_own_row(
+    context: &Context<'_>,
+    seat: &Seat<'_>,
+    index: Option<Index>,
+    wording: &Wording,
+    placed: &Placed,
+) -> Spot {
+    let behind = wording.behind_log.as_ref().and_then(|it| behind_log(context, seat, it, placed));
+    behind
+        .or_else(|| hanging(context, seat, index, wording.hanging.as_ref()?, placed))
+        .or_else(|| on_branch(context, seat, wording.on_branch.as_ref()?, placed))
+}
+
+/// After the remarks that are on that line already.
+fn on_shared_line(context: &Context<'_>, wording: &Wording, placed: &Placed) -> Spot {
+    let y = context.seating.shared_line?;
+    let ends =
+        placed.labels.iter().filter(|label| label.area.y == y).map(|label| label.area.right() + 1);
+    let position = (ends.max().unwrap_or(context.measures.branch.start), y);
+    // The spaces keep the text apart from a split line that it lies on.
+    let phrase = Phrase::of(" ", Ink::Label).then(wording.hanging.as_ref()?).and(" ", Ink::Label);
+    placed.is_free(position, phrase.width()).then_some((position, phrase))
+}
+
 type Spot = Option<((u16, u16), Phrase)>;
 
 /// Whether a phrase fits at a position, with a free cell on each side.
@@ -74,13 +116,13 @@ fn fits(placed: &Placed, (x, y): (u16, u16), phrase: &Phrase) -> bool {
     x > 0 && placed.is_free((x - 1, y), phrase.width().saturating_add(2))
 }
 
-fn behind_log(context: &Context<'_>, seat: &Seat<'_>, phrase: Phrase, placed: &Placed) -> Spot {
+fn behind_log(context: &Context<'_>, seat: &Seat<'_>, phrase: &Phrase, placed: &Placed) -> Spot {
     let entries = placed.entries.iter().map(|entry| entry.area);
     let areas = entries.chain(placed.labels.iter().map(|label| label.area));
     let end = areas.filter(|area| area.y == seat.y).map(Rect::right).max().unwrap_or(0);
     let logs_start = context.measures.logs.start;
     let position = (if end > logs_start { end + 2 } else { logs_start + 1 }, seat.y);
-    fits(placed, position, &phrase).then_some((position, phrase))
+    fits(placed, position, phrase).then(|| (position, phrase.clone()))
 }
 
 /// The hook stands below the entry or the role. The text follows it, or else comes before it.
@@ -115,9 +157,9 @@ fn index_x(context: &Context<'_>, index: Index, placed: &Placed) -> Option<u16> 
     Some((last.x + last.width + 1).min(placed.area.right() - 2))
 }
 
-fn on_branch(context: &Context<'_>, seat: &Seat<'_>, phrase: Phrase, placed: &Placed) -> Spot {
+fn on_branch(context: &Context<'_>, seat: &Seat<'_>, phrase: &Phrase, placed: &Placed) -> Spot {
     let branch = &context.measures.branch;
     let is_idle = placed.is_free((branch.start, seat.y), width(branch));
     (is_idle && phrase.width() <= width(branch))
-        .then(|| ((branch.end - phrase.width(), seat.y), phrase))
+        .then(|| ((branch.end - phrase.width(), seat.y), phrase.clone()))
 }

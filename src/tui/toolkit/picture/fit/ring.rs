@@ -20,8 +20,8 @@ const COLUMNS_PER_LINE_MAX: u16 = 3;
 const ROLE_WIDTH: u16 = 11;
 /// The least gap between two servers that show their roles, so that a label fits between them.
 const LABEL_GAP: Margin = Margin::new(6, 1);
-/// Where on its link a fault is marked, from the sender.
-const FAULT_PROGRESS: f64 = 0.25;
+/// Labels keep this part of a link away from its ends. A fault is marked there, near the sender.
+const END_MARGIN: f64 = 0.25;
 /// Clockwise from the one that points right.
 const ARROWS: [char; 8] = ['→', '↘', '↓', '↙', '←', '↖', '↑', '↗'];
 const ASCII_ARROWS: [char; 8] = ['>', '>', 'v', '<', '<', '<', '^', '>'];
@@ -153,7 +153,7 @@ impl Ring<'_> {
         };
         let texts = [format!("{mark} {}", fault.verb()), mark];
         self.place_label(
-            along(link.0, link.1, FAULT_PROGRESS),
+            along(link.0, link.1, END_MARGIN),
             texts,
             ink,
             Part::Fault(wire.to),
@@ -171,7 +171,11 @@ impl Ring<'_> {
             if to.0 < from.0 { format!("{head} {word}") } else { format!("{word} {head}") }
         };
         let labels = item.words(self.drawing.picture).into_iter().map(with_head);
-        let point = along(from, to, (self.drawing.progress)(item.message));
+        let point = along(
+            from,
+            to,
+            (self.drawing.progress)(item.message).clamp(END_MARGIN, 1.0 - END_MARGIN),
+        );
         let part = Part::Message(item.message.number);
         self.place_label(point, labels.chain([head.to_string()]), item.ink(), part, placed);
     }

@@ -58,6 +58,8 @@ pub(super) fn ballot_heading(picture: &Picture<'_>) -> Option<String> {
 /// Explains the word in the timer's place.
 fn condition(picture: &Picture<'_>, row: &Row<'_>) -> Option<Phrase> {
     let highest_term = picture.rows.iter().filter_map(|row| row.term).max();
+    // In typed logs, only leaders have a term.
+    let highest_term = highest_term.filter(|term| Some(*term) > row.term);
     let (text, ink) = match (row.status.condition, row.status.cut_off) {
         // A traced leader may have stepped down without a word.
         _ if picture.is_trace() => return None,
@@ -86,9 +88,13 @@ fn condition(picture: &Picture<'_>, row: &Row<'_>) -> Option<Phrase> {
 fn facts(context: &Context<'_>, row: &Row<'_>) -> Facts {
     if let Some(counted) = counted(row) {
         let (detailed, plain) = counts::wordings(&counted, context.drawing.theme);
-        let brief = row.votes.map(|_| Phrase::of(counted.amount(), Ink::Strong));
+        // Under joint consensus, the total does not decide.
+        let brief = row
+            .votes
+            .filter(|votes| !votes.is_joint())
+            .map(|_| Phrase::of(counted.amount(), Ink::Strong));
         Facts { detailed, plain: Some(plain), brief }
-    } else if let Some(vote) = row.open_vote {
+    } else if let Some(vote) = row.open_vote.filter(|_| row.follows.is_none()) {
         vote_facts(context.picture, vote, row.term.unwrap_or_default())
     } else {
         let text =
@@ -111,7 +117,8 @@ fn counted(row: &Row<'_>) -> Option<Counted> {
     if let Some(count) = row.confirmations {
         return Some(has(count, ["confirmation", "confirmations"], term));
     }
-    let (entry, count) = row.copies?;
+    // Its own copy counts only once it is on disk, which the remark on its log says.
+    let (entry, count) = row.copies.filter(|(_, count)| !count.counted.is_empty())?;
     let mut counted = Counted { verb: "knows of", ..has(count, ["copy", "copies"], entry.term) };
     counted.object = format!(" of #{}", entry.index);
     // No number of copies commits an entry from an earlier term (§5.4.2).
@@ -122,11 +129,12 @@ fn counted(row: &Row<'_>) -> Option<Counted> {
     Some(counted)
 }
 
-/// A vote needs no remark once its candidate has won. Outside the ballot, it needs none while the branch shows it.
+/// A vote needs no remark once its candidate has won or given up. Outside the ballot, it needs none while the branch shows it.
 fn vote_facts(picture: &Picture<'_>, vote: Vote, term: Term) -> Facts {
-    let has_won =
-        picture.row(vote.candidate).is_some_and(|it| it.status.role == Some(Role::Leader));
-    if has_won || (vote.fate == Some(VoteFate::OnItsWay) && !is_ballot(picture)) {
+    let is_over = picture.row(vote.candidate).is_some_and(|it| {
+        it.status.role.is_some_and(|role| role != Role::Candidate) || it.term > Some(term)
+    });
+    if is_over || (vote.fate == Some(VoteFate::OnItsWay) && !is_ballot(picture)) {
         return Facts::default();
     }
     let name = picture.name(vote.candidate);

@@ -10,8 +10,8 @@ use ratatui::layout::Rect;
 /// The most lines from one row to the next. At this pitch, entries are tall.
 pub const PITCH_MAX: u16 = 4;
 
-/// The lines that [`super::rows`] needs to put this many rows `pitch` lines apart. With one more, the headings stand
-/// apart, and a split has a line of its own.
+/// The lines that [`super::rows`] needs to put this many rows `pitch` lines apart. One more is for a split.
+/// Without a split, it sets the headings apart or, at a pitch of 1, takes the remarks.
 pub fn rows_height(server_count: usize, pitch: u16) -> u16 {
     cells(server_count).saturating_mul(pitch).saturating_add(1)
 }
@@ -24,6 +24,10 @@ pub(super) struct Seating<'a> {
     pub(super) splits: Vec<u16>,
     /// The lines above and below a server that is cut off alone.
     pub(super) isolation_lines: Vec<u16>,
+    /// Where rows are one line apart, the line that all of them share for their remarks.
+    pub(super) shared_line: Option<u16>,
+    /// Whether rows are left out above the first seat, and below the last.
+    pub(super) has_more: [bool; 2],
 }
 
 #[derive(Clone, Copy)]
@@ -37,17 +41,24 @@ pub(super) struct Seat<'a> {
 }
 
 impl<'a> Seating<'a> {
-    pub(super) fn of(picture: &'a Picture<'a>, area: Rect) -> Self {
+    pub(super) fn of(picture: &'a Picture<'a>, rows_min: usize, area: Rect) -> Self {
         let mut seats = grouped(picture);
         let line_count = area.height.saturating_sub(1);
+        // Too many rows scroll just far enough to show the selected one.
+        let selected = picture.selection.map(|selection| selection.server);
+        let position = seats.iter().position(|seat| Some(seat.row.server) == selected);
+        let first = position.map_or(0, |it| (it + 1).saturating_sub(line_count.into()));
+        seats.drain(..first);
+        let has_more = [first > 0, seats.len() > line_count.into()];
         seats.truncate(line_count.into());
-        let row_count = cells(seats.len()).max(1);
+        let row_count = cells(seats.len().max(rows_min)).min(line_count).max(1);
         let pitch = (line_count / row_count).clamp(1, PITCH_MAX);
         let spare = line_count.saturating_sub(pitch * row_count);
         let split_count = cells(seats.last().map_or(0, |seat| seat.group));
         // At a pitch of 3, each row has a line that neither it nor a remark needs.
         let split_lines = u16::from(pitch != 3 && split_count <= spare);
-        let heading_gap = (spare - split_lines * split_count).min(1);
+        let has_spare_line = spare > split_lines * split_count;
+        let heading_gap = u16::from(has_spare_line && pitch > 1);
         let is_tall = pitch == PITCH_MAX;
 
         let (mut splits, mut isolation_lines) = (Vec::new(), Vec::new());
@@ -64,7 +75,15 @@ impl<'a> Seating<'a> {
             seats[position].y = top + u16::from(is_tall);
             top += pitch;
         }
-        Self { seats, pitch, splits, isolation_lines }
+        let shared_line = if has_spare_line { Some(top) } else { splits.first().copied() };
+        Self {
+            seats,
+            pitch,
+            splits,
+            isolation_lines,
+            has_more,
+            shared_line: shared_line.filter(|_| pitch == 1),
+        }
     }
 
     pub(super) fn seat(&self, server: NodeId) -> Option<&Seat<'a>> {

@@ -2,6 +2,7 @@
 
 use super::{legend, short_names};
 use crate::raft::node::event::words::count;
+use crate::tui::toolkit::input::name;
 use crate::tui::toolkit::pace::duration_text;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::picture::placed::{Ink, Part, Placed};
@@ -18,8 +19,8 @@ const OVERFLOW_WIDTH: u16 = 3;
 const LINKS_NAMED_MAX: usize = 3;
 
 struct Item {
-    /// A long and a short wording.
-    texts: [String; 2],
+    /// Its wordings, longest first. There is at least one.
+    texts: Vec<String>,
     ink: Ink,
     /// It gets room before all others, except for an alarm.
     is_urgent: bool,
@@ -27,11 +28,19 @@ struct Item {
 
 impl Item {
     fn new(long: impl Into<String>, short: impl Into<String>, ink: Ink) -> Self {
-        Self { texts: [long.into(), short.into()], ink, is_urgent: false }
+        Self::of([long.into(), short.into()], ink)
+    }
+
+    fn of(texts: impl IntoIterator<Item: Into<String>>, ink: Ink) -> Self {
+        Self { texts: texts.into_iter().map(Into::into).collect(), ink, is_urgent: false }
+    }
+
+    fn shortest(&self) -> &[String] {
+        &self.texts[self.texts.len() - 1..]
     }
 
     fn fixed(text: &str, ink: Ink) -> Self {
-        Self::new(text, text, ink)
+        Self::of([text], ink)
     }
 
     fn urgent(self) -> Self {
@@ -49,7 +58,7 @@ pub fn status_line(picture: &Picture<'_>, rows: &Placed, theme: &Theme, area: Re
     let mut placed = Placed::new(area);
     let mut x = area.x + 1;
     if let Some(clock) = picture.clock {
-        x = place_clock(clock, (x, area.y), &mut placed);
+        x = place_clock(picture, clock, (x, area.y), &mut placed);
     }
     let items = items(picture, theme);
     let texts = chosen_texts(&items, area.right().saturating_sub(x));
@@ -69,32 +78,48 @@ pub fn status_line(picture: &Picture<'_>, rows: &Placed, theme: &Theme, area: Re
     placed
 }
 
-fn place_clock(clock: Clock, (x, y): (u16, u16), placed: &mut Placed) -> u16 {
-    let (pace, ink) = match clock.pace {
-        Pace::Paused => ("PAUSED".to_owned(), Ink::Strong),
-        Pace::Running(speed) => (format!("RUN {speed}"), Ink::Label),
-        Pace::Slowed => ("SLOW".to_owned(), Ink::Label),
+/// The notice that stands in the place of `PAUSED`.
+fn clock_notice(picture: &Picture<'_>) -> Option<Notice> {
+    let first = picture.notices.first().filter(|it| matches!(it, Notice::Live | Notice::InPast));
+    first.copied().filter(|_| picture.clock.is_some_and(|clock| clock.pace == Pace::Paused))
+}
+
+fn place_clock(
+    picture: &Picture<'_>,
+    clock: Clock,
+    (x, y): (u16, u16),
+    placed: &mut Placed,
+) -> u16 {
+    let (pace, ink) = match (clock.pace, clock_notice(picture)) {
+        (_, Some(Notice::Live)) => ("LIVE".to_owned(), Ink::Strong),
+        (_, Some(_)) => ("IN PAST".to_owned(), Ink::Warning),
+        (Pace::Still, _) => (String::new(), Ink::Label),
+        (Pace::Paused, _) => ("PAUSED".to_owned(), Ink::Strong),
+        (Pace::Running(speed), _) => (format!("RUN {speed}"), Ink::Label),
+        (Pace::Slowed, _) => ("SLOW".to_owned(), Ink::Label),
     };
     let tick = format!("{}tick {}", if clock.is_mid_tick { "in " } else { "" }, clock.tick);
-    let x = placed.put((x, y), format!("{pace:PACE_WIDTH$} "), ink, Part::Clock);
+    let pace = if pace.is_empty() { pace } else { format!("{pace:PACE_WIDTH$} ") };
+    let x = placed.put((x, y), pace, ink, Part::Clock);
     placed.put((x, y), format!("{tick:TICK_WIDTH$} "), Ink::Text, Part::Clock)
 }
 
-/// The wording of each item, or `None` if it does not fit. All get their short one before any gets its long one.
+/// The wording of each item, or `None` if it does not fit. All get their shortest before any gets a longer one.
 fn chosen_texts(items: &[Item], room: u16) -> Vec<Option<&str>> {
-    let short_widths = items.iter().map(|item| usize::from(item_width(&item.texts[1])));
+    let short_widths = items.iter().map(|item| usize::from(item_width(&item.shortest()[0])));
     let overflows = cells(short_widths.sum::<usize>()) > room;
     let mut room = room.saturating_sub(if overflows { OVERFLOW_WIDTH } else { 0 });
     let mut order: Vec<_> = (0..items.len()).collect();
     order.sort_by_key(|position| (items[*position].ink != Ink::Alarm, !items[*position].is_urgent));
     let mut texts = vec![None; items.len()];
-    for length in [1, 0] {
+    for takes_shortest in [true, false] {
         for &position in &order {
-            let text = items[position].texts[length].as_str();
+            let item = &items[position];
+            let wordings = if takes_shortest { item.shortest() } else { &item.texts };
             let available = room + texts[position].map_or(0, item_width);
-            if item_width(text) <= available {
+            if let Some(text) = wordings.iter().find(|text| item_width(text) <= available) {
                 room = available - item_width(text);
-                texts[position] = Some(text);
+                texts[position] = Some(text.as_str());
             }
         }
     }
@@ -107,10 +132,17 @@ fn items(picture: &Picture<'_>, theme: &Theme) -> Vec<Item> {
     if sides.len() > 1 {
         let names: Vec<_> = sides.iter().map(|side| short_names(*side)).collect();
         let names = names.join(&format!(" {} ", theme.signs.split));
-        items.push(Item::new(format!("split {names}"), "split", Ink::Alert));
+        let (word, ink) = if picture.network.is_preview {
+            ("preview", Ink::Strong)
+        } else {
+            ("split", Ink::Alert)
+        };
+        items.push(Item::new(format!("{word} {names}"), word, ink));
     }
+    items.extend(filters(&picture.network));
     let is_rule = |notice: &Notice| matches!(notice, Notice::RuleOff(_));
-    for notices in picture.notices.chunk_by(|one, other| is_rule(one) && is_rule(other)) {
+    let beside_clock = &picture.notices[clock_notice(picture).is_some().into()..];
+    for notices in beside_clock.chunk_by(|one, other| is_rule(one) && is_rule(other)) {
         items.extend(item(picture, notices[0], notices.len()));
     }
     items
@@ -142,11 +174,25 @@ fn item(picture: &Picture<'_>, notice: Notice, repeats: usize) -> Option<Item> {
         Notice::Violation(invariant) => {
             Item::new(format!("VIOLATED {invariant}"), "VIOLATED", Ink::Alarm).urgent()
         }
+        Notice::SplitVote(term) => {
+            Item::new(format!("split vote in term {term}"), "split vote", Ink::Warning)
+        }
         Notice::NoQuorum => Item::fixed("NO QUORUM", Ink::Alert),
         Notice::Chaos => Item::fixed("chaos", Ink::Warning),
-        Notice::Latency => Item::fixed("latency", Ink::Warning),
+        Notice::Latency => {
+            let names = picture.network.latency_names.iter().map(String::as_str);
+            Item::of(names.chain(["latency"]), Ink::Warning)
+        }
         Notice::FaultyLinks => return faulty_links(&picture.network),
         Notice::WhatIf => Item::fixed("what if", Ink::Text),
+        Notice::Return { key, is_to_mark } => {
+            let short = format!("{} returns", name(key));
+            Item::new(
+                if is_to_mark { format!("{short} to mark") } else { short.clone() },
+                short,
+                Ink::Text,
+            )
+        }
         Notice::Pipelined => Item::fixed("pipelined", Ink::Label),
         Notice::Textbook => Item::fixed("Figure 2", Ink::Label),
         Notice::RolePlay { server, right, answered } => {
@@ -180,4 +226,23 @@ fn faulty_links(network: &Network) -> Option<Item> {
     };
     let short = if columns(&long) < columns(&short) { long.clone() } else { short };
     Some(Item::new(long, short, Ink::Warning))
+}
+
+/// The faults that affect one kind of message. No branch shows them.
+fn filters(network: &Network) -> Option<Item> {
+    let has = |wanted| network.filters.iter().any(|(fault, _)| *fault == wanted);
+    let verbs = match (has(LinkFault::Lose), has(LinkFault::Hold)) {
+        (false, false) => return None,
+        (true, false) => "loses",
+        (false, true) => "holds",
+        (true, true) => "loses and holds",
+    };
+    let statements =
+        network.filters.iter().map(|(fault, traffic)| format!("{} {traffic}", fault.verb()));
+    let texts = [
+        statements.collect::<Vec<_>>().join(", "),
+        format!("{verbs} some messages"),
+        format!("{verbs} some"),
+    ];
+    Some(Item::of(texts, Ink::Warning))
 }

@@ -14,7 +14,6 @@ use crate::tui::toolkit::picture::{LinkFault, Row, Wire};
 use ratatui::layout::Rect;
 use std::ops::Range;
 
-const SPLIT_WORDS: &str = " network split ";
 /// With this many cells to spare, a label has a space on each side, and can still slide.
 const PADDED_LABEL_ROOM: u16 = 4;
 
@@ -27,7 +26,7 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
         splits.chain(seating.isolation_lines.iter().map(|y| (measures.branch.start + 1, *y)))
     {
         let area = Rect { x, y, width: right.saturating_sub(x), height: 1 };
-        placed.add_line(area, dashed, Ink::Alert, Part::Split);
+        placed.add_line(area, dashed, split_ink(context), Part::Split);
     }
     let mut traffic = messages::in_order(context.picture);
     for group in seating.seats.chunk_by(|above, below| above.group == below.group) {
@@ -46,12 +45,17 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
 
 /// Writes what a split line is, unless a remark lies there.
 pub(super) fn name_splits(context: &Context<'_>, placed: &mut Placed) {
+    let words = if context.picture.network.is_preview { " preview " } else { " network split " };
     for y in &context.seating.splits {
         let position = (context.measures.plate.start, *y);
-        if placed.is_free(position, columns(SPLIT_WORDS)) {
-            placed.put(position, SPLIT_WORDS, Ink::Alert, Part::Split);
+        if placed.is_free(position, columns(words)) {
+            placed.put(position, words, split_ink(context), Part::Split);
         }
     }
+}
+
+fn split_ink(context: &Context<'_>) -> Ink {
+    if context.picture.network.is_preview { Ink::Text } else { Ink::Alert }
 }
 
 fn wire_ink(speaker: &Row<'_>) -> Ink {
@@ -134,7 +138,7 @@ fn branch_ink(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> 
 fn fault(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Option<(String, Ink)> {
     let signs = context.drawing.theme.signs;
     if seat.is_alone {
-        return Some((signs.lost.to_string(), Ink::Alert));
+        return Some((signs.lost.to_string(), split_ink(context)));
     }
     let (network, server) = (&context.picture.network, seat.row.server);
     // A link between two speakers is drawn on the branch of the later one.
@@ -215,9 +219,17 @@ fn labels(
     let name = context.picture.name(other);
     let named = words.iter().flat_map(|word| {
         if is_leaving {
-            [format!("{head} {word} to {name}"), format!("{name} {head} {word}")]
+            [
+                format!("{head} {word} to {name}"),
+                format!("{name} {head} {word}"),
+                format!("{name}{head}{word}"),
+            ]
         } else {
-            [format!("{word} from {name} {head}"), format!("{name}: {word} {head}")]
+            [
+                format!("{word} from {name} {head}"),
+                format!("{name}: {word} {head}"),
+                format!("{name}:{word}{head}"),
+            ]
         }
     });
     let bare = words
@@ -225,8 +237,8 @@ fn labels(
         .map(|word| if is_leaving { format!("{head} {word}") } else { format!("{word} {head}") });
     match speakers {
         [speaker] if speaker.server == other => bare.collect(),
-        // A label without a name would be taken for that speaker's.
-        [_] => named.collect(),
+        // A label without a name would be taken for that speaker's. Another pane names both ends of the subject.
+        [_] if context.picture.subject != Some(item.message.number) => named.collect(),
         _ => named.chain(bare).collect(),
     }
 }

@@ -128,7 +128,8 @@ fn n_rests_although_a_lease_ends_after_every_round() {
 fn n_stops_at_the_commit_of_a_no_op_that_brings_no_rest() {
     let mut two_leaders = TestWindow::of(3).sized(118, 50);
     two_leaders.line("break vote-survives-crash").keys("1 t 2 < 1 x r Enter 3 t 2 < 3 Enter");
-    two_leaders.press_until("n", |it| it.shown().contains("s1 s3 lead term 1"));
+    two_leaders
+        .press_until("n", |it| [1, 3].iter().all(|id| it.status_of(*id).starts_with("LEADER 1")));
     stops(&mut two_leaders);
     assert!(two_leaders.view().nodes().any(|node| node.commit_index().0 == 1));
 }
@@ -167,9 +168,12 @@ fn now_names_a_change_of_one_server_by_its_verb() {
 }
 
 #[test]
-fn the_top_line_counts_by_the_leaders_members() {
+fn a_leaders_row_counts_by_its_own_members() {
     let header = "cluster 5; set pipeline off";
     window(header, "elect s3; settle; crash s1; members s1 s3 s4 s5")
-        .sees("old 4 of 5, new 3 of 4");
-    window(header, "elect s3; settle; members s3 s6 s7; crash s6 s7").misses("5 of 5 voters");
+        .sized(80, 24)
+        .sees_remark(3, "old 1 of 5, new 1 of 4");
+    window(header, "elect s3; settle; members s3 s6 s7; crash s6 s7")
+        .sized(80, 24)
+        .assert_status(3, "LEADER 1 cut off");
 }

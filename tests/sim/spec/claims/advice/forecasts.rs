@@ -18,7 +18,6 @@ use granary::session::Simulation;
 
 const REFUSAL: &str = "would refuse";
 const AGREEMENT: &str = "would agree";
-const CONNECTED: &str = "count in the top line";
 const SPLIT: &str = "For a split vote";
 const HEARS_FIRST: &str = "will hear";
 const SPLITS_BY_ITSELF: &str = "the vote will be split";
@@ -61,31 +60,11 @@ fn check_replies(simulation: &Simulation, coverage: &mut Coverage) -> Verdict {
     Ok(())
 }
 
-/// While a server leads, the top line counts the connected servers by its members.
-fn check_count(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
-    let shown = run.window.shown();
-    let top = shown.lines().next().expect("a top line");
-    let view = run.window.view();
-    let Some((start, _)) = top.split_once(" connected") else { return Ok(()) };
-    let Some((_, count)) = start.split_once(" leads term ") else { return Ok(()) };
-    let leader = view.leader().and_then(|id| view.node(id)).expect("it leads");
-    let is_current = view.nodes().all(|it| it.hard_state().term <= leader.hard_state().term);
-    if is_current && view.rules().all_hold() && !count.contains("stale") {
-        let members = leader.members();
-        let sets = members.joint.map_or(vec![members.voters], |it| vec![it.old, it.new]);
-        let totals: Vec<_> = numbers(count).into_iter().skip(2).step_by(2).collect();
-        let sizes: Vec<_> = sets.iter().map(|set| set.len() as u64).collect();
-        demand!(totals == sizes, "`{top}` does not count {sets:?}");
-        coverage.judged(CONNECTED);
-    }
-    Ok(())
-}
-
 #[test]
 fn every_forecast_of_now_and_of_the_answers_comes_true() {
     let claims = ["Happens", "Quiet", "Arrives", "Prospects", "StepsDown", "RunsOut", "NO QUORUM"];
     let latency = [latency::ROUND_TRIP, latency::CANNOT_WIN, latency::MAY_TIME_OUT];
-    let own = [REFUSAL, AGREEMENT, CONNECTED, now::NOW, clients::STUCK];
+    let own = [REFUSAL, AGREEMENT, now::NOW, clients::STUCK];
     let kinds: Vec<_> = waiting::kinds().chain(claims).chain(latency).chain(own).collect();
     check_runs(short_or_long(0..5, 0..48), &kinds, |run, coverage| {
         // The second Raft follows single steps, which a `Simulation` does not expose.
@@ -106,7 +85,6 @@ fn every_forecast_of_now_and_of_the_answers_comes_true() {
                 break;
             }
             truth.look(&twin);
-            check_count(run, coverage)?;
             let asks_all = run.below(6) == 0;
             let simulation = &run.window.app.simulation;
             check_replies(simulation, coverage)?;

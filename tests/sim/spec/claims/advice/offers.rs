@@ -3,12 +3,11 @@
 
 use super::super::super::state::Verdict;
 use super::super::coverage::Coverage;
-use super::super::pane_text::numbers;
+use super::super::pane_text::{lines_in, numbers};
 use super::runs::RandomRun;
 use super::{act, check_runs, pass};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use granary::cluster::action::{Request, RequestTarget};
 use granary::cluster::event::Outcome;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, Fact, NodeView};
@@ -17,6 +16,7 @@ use granary::explain::why::WhyQuestion;
 use granary::ids::{NodeId, NodeSet};
 use granary::node::event::CampaignCause;
 use granary::node::{Event, Role};
+use granary::tui::state::Pane;
 use std::cmp::Reverse;
 
 /// An offer that was followed.
@@ -234,8 +234,7 @@ impl Followed<'_> {
 type Offer = (String, String);
 
 fn now_pane(window: &mut TestWindow) -> (String, Vec<Offer>) {
-    let rows = now_lines(&window.frame());
-    let mut lines: Vec<_> = rows.iter().filter_map(|row| row.split('│').next()).collect();
+    let mut lines = lines_in(&window.frame(), window.layout().inner(Pane::Now));
     let last = lines.pop().filter(|line| line.starts_with('[')).unwrap_or_default();
     let offers = last.split('[').filter_map(|offer| offer.split_once("] "));
     let offers = offers.map(|(keys, words)| (keys.replace(" then ", " "), words.trim().to_owned()));

@@ -2,9 +2,10 @@
 
 use super::{assert_judged, judge_play};
 use crate::support::window::TestWindow;
-use granary::ids::{Index, NodeId, Term};
+use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::tui::toolkit::picture::{
-    Compared, NextIndexMove, Notice, Picture, RequestState, Selection, Transit,
+    Compared, Condition, LinkFault, NextIndexMove, Notice, Picture, RequestState, Selection,
+    Transit,
 };
 use granary::tui::view_model::picture::Scope;
 
@@ -50,7 +51,10 @@ fn a_repair_is_judged_at_every_step() {
             "cluster 3; set pipeline {pipeline}; preset s1 s2 log=[1 1 3 3]; preset s3 log=[1 2 2]
             elect s1{steps}"
         ));
-        assert_judged(&coverage, &["pending check", "failed check", "passed check", "deletion"]);
+        assert_judged(
+            &coverage,
+            &["pending check", "failed check", "passed check", "deletion", "arrived message"],
+        );
     }
 }
 
@@ -94,13 +98,92 @@ fn a_played_server_sees_only_the_message_that_it_is_asked_about() {
 fn a_picture_has_the_selection_and_what_a_text_points_at() {
     let mut window = TestWindow::playing(&format!("{CONFLICT}; note \"[s4's #2-3] and [s1].\""));
     with_picture(window.keys("PgDn 3"), SCOPE, |picture| {
-        let selection = Selection { server: NodeId(3), index: None, message: None };
+        let selection = Selection { server: NodeId(3), index: None };
         assert_eq!(picture.selection, Some(selection));
         let servers: Vec<_> = picture.rows.iter().map(|row| row.is_pointed_at).collect();
         assert_eq!(servers, [true, false, false, false]);
         let entries = picture.rows[3].log.tiles.iter().map(|tile| tile.marks.is_pointed_at);
         assert_eq!(entries.collect::<Vec<_>>(), [false, true, true]);
     });
+}
+
+#[test]
+fn a_pointing_phrase_is_a_tag_on_the_first_server_that_it_names() {
+    let note = "[s4's #2-3 were never copied], [s2 and s3 agree], and [s1] looks on.";
+    let mut window = TestWindow::playing(&format!("{CONFLICT}; note \"{note}\""));
+    let tags = with_picture(window.keys("PgDn"), SCOPE, |picture| -> Vec<_> {
+        picture.rows.into_iter().map(|row| row.tag).collect()
+    });
+    let [None, Some(several), None, Some(one)] = &tags[..] else { panic!("{tags:?}") };
+    assert!(several.phrase.ends_with("agree") && several.phrase.starts_with("s2"), "{several:?}");
+    assert_eq!((several.predicate.as_deref(), several.index), (None, None));
+    assert_eq!((one.phrase.as_str(), one.index), ("s4's #2-3 were never copied", Some(Index(2))));
+    assert_eq!(one.predicate.as_deref(), Some("#2-3 were never copied"));
+}
+
+#[test]
+fn stale_and_cut_off_are_hidden_at_a_question_and_not_on_the_pages_around_it() {
+    let mut window = TestWindow::playing(&format!(
+        "{CONFLICT}; note \"Look.\"\nask \"Who leads?\" | *\"Both\" | \"s2\"\nanswer \"Both.\""
+    ));
+    let doubts = |picture: Picture<'_>| {
+        let status = picture.rows[3].status;
+        [status.condition == Some(Condition::Stale), status.cut_off.is_some()]
+    };
+    let shown = [(); 3].map(|()| with_picture(window.keys("PgDn"), SCOPE, doubts));
+    assert_eq!(shown, [[true; 2], [false; 2], [true; 2]]);
+}
+
+#[test]
+fn a_voter_names_the_candidate_that_it_refused_until_a_server_wins() {
+    let play = "cluster 3; preset s1 s2 log=[1 1]; preset s3 log=[1]; elect s3; tick";
+    assert_judged(&judge_play(play), &["refusal"]);
+    let refused =
+        |picture: Picture<'_>| -> Vec<_> { picture.rows.iter().map(|row| row.refused).collect() };
+    let s3: NodeSet = [NodeId(3)].into_iter().collect();
+    let mut window = after(play);
+    assert_eq!(with_picture(&mut window, SCOPE, refused), [s3, s3, NodeSet::EMPTY]);
+    assert_eq!(with_picture(window.line("elect s1; settle"), SCOPE, refused), [NodeSet::EMPTY; 3]);
+}
+
+#[test]
+fn a_fault_of_one_kind_of_message_is_listed_unless_its_link_is_cut() {
+    let play = "cluster 3; lose s1->s2 vote; hold *->s3 append; cut s1 s2";
+    assert_judged(&judge_play(play), &["filter"]);
+    let filters = with_picture(&mut after(play), SCOPE, |picture| picture.network.filters);
+    assert_eq!(filters, [(LinkFault::Hold, "*->s3 append".to_owned())]);
+}
+
+#[test]
+fn a_step_keeps_the_message_that_it_delivered_until_the_clock_runs() {
+    let mut window = TestWindow::of(3);
+    let first = window.line("elect s1").view().messages_in_flight().next().map(|it| it.number);
+    let arrived = |picture: Picture<'_>| {
+        let mut messages = picture.network.wires.iter().flat_map(|wire| &wire.messages);
+        (messages.find(|it| it.transit == Transit::Arrived).map(|it| it.number), picture.subject)
+    };
+    assert!(first.is_some());
+    assert_eq!(with_picture(window.keys("e"), SCOPE, arrived), (first, first));
+    assert_eq!(with_picture(window.keys("space"), SCOPE, arrived), (None, None));
+}
+
+#[test]
+fn the_key_of_the_notice_returns_to_a_mark_or_from_an_edit() {
+    for (keys, leads_to_mark) in [("m Enter 2 t", true), ("2 I space 1 Enter", false)] {
+        let mut window = TestWindow::of(3);
+        let hash = window.line("elect s1; settle").view().trace_hash();
+        let notices = with_picture(window.keys(keys), SCOPE, |picture| picture.notices);
+        let Some(&Notice::Return { key, is_to_mark }) =
+            notices.iter().find(|notice| matches!(notice, Notice::Return { .. }))
+        else {
+            panic!("after `{keys}`:\n{}", window.shown())
+        };
+        assert_eq!(is_to_mark, leads_to_mark);
+        assert_ne!(window.view().trace_hash(), hash, "{keys}");
+        window.press(key);
+        window.finish_work();
+        assert_eq!(window.view().trace_hash(), hash, "{keys}");
+    }
 }
 
 #[test]

@@ -23,9 +23,11 @@ use granary::cluster::event::Outcome;
 use granary::cluster::{Action, ClusterEvent, EventBuffer, Fact, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::{Index, NodeId};
-use granary::node::Rules;
+use granary::node::event::VoteDenial;
+use granary::node::{Event, Rules};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::{OpenPlay, Simulation};
+use granary::transport::MessageNumber;
 use granary::tui::toolkit::picture::{Notice, Picture};
 use granary::tui::view_model::picture::Scope;
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,6 +59,10 @@ struct Past {
     actions: Vec<Action>,
     /// The server, index and term of each entry that a log has held.
     entries: BTreeSet<(u64, u64, u64)>,
+    /// The voter, the candidate and the term of each vote that was refused because of a log.
+    refusals: BTreeSet<(u64, u64, u64)>,
+    /// The sender and the receiver of each message that has arrived.
+    deliveries: BTreeMap<MessageNumber, (NodeId, Option<NodeId>)>,
     /// The tick of each request.
     asked: BTreeMap<u64, u64>,
     /// The outcome of each request, and the ticks that it took.
@@ -71,6 +77,15 @@ impl Past {
                 Fact::Answered { request, outcome } => {
                     let ticks = event.tick.0 - self.asked[&request.0];
                     self.answers.insert(request.0, (outcome.clone(), ticks));
+                }
+                Fact::Node(Event::VoteDenied {
+                    to,
+                    term,
+                    why: VoteDenial::LogBehind { .. },
+                    ..
+                }) => self.refusals.extend(event.node.map(|voter| (voter.0, to.0, term.0))),
+                Fact::Delivered { number, from, .. } => {
+                    self.deliveries.insert(*number, (*from, event.node));
                 }
                 _ => {}
             }
@@ -91,6 +106,8 @@ struct Judge<'a> {
     picture: &'a Picture<'a>,
     scope: Scope,
     viewer: Viewer,
+    /// The message in flight that the user has chosen.
+    chosen: Option<MessageNumber>,
     run: &'a Run,
     truth: &'a Truth,
     past: &'a Past,
@@ -110,6 +127,7 @@ impl<'a> Judge<'a> {
         self.comparison()?;
         self.keys()?;
         self.network()?;
+        self.subject()?;
         self.requests()?;
         self.notices()
     }
@@ -160,6 +178,8 @@ impl<'a> Judge<'a> {
         same("the notice of latency", &notices.contains(&Notice::Latency), &is_slow)?;
         let has_fault = self.picture.network.wires.iter().any(|wire| wire.fault.is_some());
         same("the notice of faults", &notices.contains(&Notice::FaultyLinks), &has_fault)?;
+        let offers_return = notices.iter().any(|notice| matches!(notice, Notice::Return { .. }));
+        demand!(!offers_return, "there is neither a mark nor an edit to return from");
         if notices.contains(&Notice::NoQuorum) {
             demand!(self.sees_all(), "a server knows that there is no quorum");
             if self.is_observer() {
@@ -227,9 +247,10 @@ fn judge_moment(
             Viewer::Student => at_question_after(simulation.setup(), &past.actions),
             _ => TestWindow::at(simulation.clone()),
         };
+        // A chosen message brings up the entries that it compares.
+        let chooses = viewer == Viewer::Observer && moment.is_multiple_of(2);
         match viewer {
-            // A selected message brings up the entries that it compares.
-            Viewer::Observer if moment.is_multiple_of(2) => _ = window.keys("Tab"),
+            Viewer::Observer if chooses => _ = window.keys("Tab"),
             Viewer::Player(server) => _ = window.line(&format!("be s{server}")),
             _ => {}
         }
@@ -241,7 +262,9 @@ fn judge_moment(
         window.layout();
         let view = window.app.view();
         let picture = view.picture(scope);
-        let mut judge = Judge { picture: &picture, scope, viewer, run, truth, past, coverage };
+        let chosen = window.selected_message().filter(|_| chooses);
+        let mut judge =
+            Judge { picture: &picture, scope, viewer, chosen, run, truth, past, coverage };
         judge.count("question", viewer == Viewer::Student);
         judge.all().map_err(|why| format!("for the {viewer:?}: {why}"))?;
     }

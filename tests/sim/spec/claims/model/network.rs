@@ -2,15 +2,27 @@
 
 use super::super::super::ids::Ids;
 use super::super::super::state::{Body, Verdict};
+use super::super::actions_of;
 use super::super::now::loses;
 use super::super::truth::ids;
 use super::{Judge, same};
+use granary::cluster::NodeView;
+use granary::cluster::action::MessageFilter;
+use granary::play::parse_play;
 use granary::transport::MessageKind;
 use granary::tui::toolkit::picture::{LinkFault, Message, Network, Transit, Wire};
 use std::collections::BTreeSet;
 
-pub const KINDS: &[&str] =
-    &["partition", "cut", "latency", "verdict", "hidden verdict", "held message", "lost message"];
+pub const KINDS: &[&str] = &[
+    "partition",
+    "cut",
+    "latency",
+    "verdict",
+    "hidden verdict",
+    "held message",
+    "lost message",
+    "subject",
+];
 
 impl Judge<'_> {
     pub(super) fn network(&mut self) -> Verdict {
@@ -22,6 +34,7 @@ impl Judge<'_> {
             return Ok(());
         }
         self.sides()?;
+        self.filters()?;
         let spec = &self.truth.spec;
         let link = |wire: &Wire| (wire.from.0, wire.to.0);
         let cuts = network.wires.iter().filter(|wire| wire.fault == Some(LinkFault::Cut));
@@ -39,11 +52,52 @@ impl Judge<'_> {
             same("a blocked wire", &is_blocked, &!self.passes(wire.from.0, wire.to.0))?;
             for message in &wire.messages {
                 self.message(wire, message).map_err(|why| format!("{}: {why}", message.number))?;
-                in_flight.extend((message.transit != Transit::Lost).then_some(message.number));
+                let is_gone = matches!(message.transit, Transit::Lost | Transit::Arrived);
+                in_flight.extend((!is_gone).then_some(message.number));
             }
         }
         let count = in_flight.len() + network.unlisted_messages;
         same("the number of messages", &count, &spec.messages.len())
+    }
+
+    /// The subject is on a wire. If the user has chosen a message, it is that one.
+    pub(super) fn subject(&mut self) -> Verdict {
+        let mut messages = self.picture.network.wires.iter().flat_map(|wire| &wire.messages);
+        let listed = messages.find(|message| Some(message.number) == self.picture.subject);
+        same("the subject on a wire", &listed.map(|it| it.number), &self.picture.subject)?;
+        demand!(self.sees_all() || listed.is_none(), "a server has a subject");
+        self.count("subject", self.chosen.is_some());
+        same("the subject", &self.picture.subject, &self.chosen.or(self.picture.subject))
+    }
+
+    /// Each filter reads as the statement that set it. It is listed if it affects a link that has no other fault.
+    fn filters(&mut self) -> Verdict {
+        let (shown, cluster) = (&self.picture.network, self.run.view());
+        let ids = || cluster.nodes().map(NodeView::id);
+        let is_working = |from, to| {
+            let is_faulty = |it: &Wire| (it.from, it.to) == (from, to) && it.fault.is_some();
+            from != to && !shown.wires.iter().any(is_faulty)
+        };
+        let matters = |filter: &&MessageFilter| {
+            let mut links = ids().flat_map(|from| ids().map(move |to| (from, to)));
+            filter.kind.is_some_and(|kind| {
+                links.any(|(from, to)| filter.matches(from, to, kind) && is_working(from, to))
+            })
+        };
+        for (fault, verb, count) in [
+            (LinkFault::Lose, "lose", cluster.network().losses().filter(matters).count()),
+            (LinkFault::Hold, "hold", cluster.network().holds().filter(matters).count()),
+        ] {
+            let filters: Vec<_> = shown.filters.iter().filter(|(its, _)| *its == fault).collect();
+            same("the number of filters", &filters.len(), &count)?;
+            for (_, words) in filters {
+                let text = format!("cluster {}; {verb} {words}", cluster.node_count());
+                let play = parse_play(&text).map_err(|why| why.to_string())?;
+                demand!(self.past.actions.contains(&actions_of(&play)[0]), "nobody said `{text}`");
+                self.coverage.judged("filter");
+            }
+        }
+        Ok(())
     }
 
     fn passes(&self, from: u64, to: u64) -> bool {
@@ -74,8 +128,15 @@ impl Judge<'_> {
 
     fn message(&mut self, wire: &Wire, message: &Message) -> Verdict {
         let packet = self.truth.spec.messages.get(&message.number.0);
-        same("being lost", &(message.transit == Transit::Lost), &packet.is_none())?;
-        self.count("lost message", packet.is_none());
+        let delivery = self.past.deliveries.get(&message.number).filter(|_| packet.is_none());
+        if message.transit == Transit::Arrived {
+            same("its delivery", &Some(&(wire.from, Some(wire.to))), &delivery)?;
+            same("the subject", &self.picture.subject, &Some(message.number))?;
+            self.coverage.judged("arrived message");
+        } else {
+            same("being lost", &(message.transit == Transit::Lost), &packet.is_none())?;
+            self.count("lost message", packet.is_none());
+        }
         if let Some((_, summary)) = message.contents.filter(|_| !self.is_observer()) {
             demand!(summary.is_yes().is_none(), "its verdict is given away");
         }

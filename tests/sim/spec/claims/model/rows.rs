@@ -5,7 +5,7 @@ use super::super::super::leases;
 use super::super::super::state::{Body, Packet, Role, Server, Verdict};
 use super::super::truth::{ids, image};
 use super::super::{judge, predictions};
-use super::{Judge, same};
+use super::{Judge, Viewer, same};
 use granary::cluster::NodeView;
 use granary::ids::NodeId;
 use granary::node;
@@ -14,6 +14,8 @@ use granary::tui::toolkit::picture::{Condition, Count, Row, TimerState, VoteFate
 pub const KINDS: &[&str] = &[
     "stale leader",
     "leader that is cut off",
+    "hidden stale leader",
+    "hidden leader that is cut off",
     "transfer",
     "learner",
     "server outside",
@@ -36,6 +38,8 @@ impl Judge<'_> {
         self.role(row, s)?;
         self.leadership(row, s)?;
         self.timer(row, s)?;
+        self.refusals(row, s)?;
+        demand!(row.tag.is_none() && !row.is_pointed_at, "no text points at it");
         if self.is_exact() {
             self.votes(row, s)?;
             self.open_vote(row, s)?;
@@ -82,13 +86,18 @@ impl Judge<'_> {
         let leads = s.up && !s.paused && s.role == Role::Leader;
         let is_stale = row.status.condition == Some(Condition::Stale);
         let ahead = self.truth.servers_where(|other| image(other).term > s.term());
-        let may_be_stale = leads && self.sees_all() && !ahead.is_empty();
+        let may_be_stale = leads && !ahead.is_empty();
         let has_successor = self.truth.leader().is_some_and(|leader| leader.term() > s.term());
-        demand!(!is_stale || may_be_stale, "it is not stale, or must not know");
-        demand!(is_stale || !(may_be_stale && has_successor), "it is stale");
-        self.count("stale leader", is_stale);
+        if self.is_observer() {
+            demand!(!is_stale || may_be_stale, "it is not stale");
+            demand!(is_stale || !(may_be_stale && has_successor), "it is stale");
+            self.count("stale leader", is_stale);
+        } else {
+            demand!(!is_stale, "that it is stale is given away");
+            demand!(row.status.cut_off.is_none(), "that it is cut off is given away");
+            self.count("hidden stale leader", may_be_stale && has_successor);
+        }
         if !self.is_exact() {
-            demand!(self.sees_all() || row.status.cut_off.is_none(), "it knows whom it reaches");
             return Ok(());
         }
 
@@ -96,11 +105,17 @@ impl Judge<'_> {
             Some(Condition::Transferring(to)) => Some(to.0),
             _ => None,
         };
-        same("the transfer", &successor, &s.transfer.filter(|_| leads && !is_stale))?;
+        // A stale leader shows no transfer, even at a question.
+        let is_hidden = may_be_stale && self.viewer == Viewer::Student && successor.is_none();
+        same("the transfer", &successor, &s.transfer.filter(|_| leads && !is_stale && !is_hidden))?;
         self.count("transfer", successor.is_some());
 
         let reached = judge::Judge { truth: self.truth, run: self.run }.reached(s);
-        let is_cut_off = leads && self.sees_all() && !s.is_majority(&reached);
+        let is_cut_off = leads && !s.is_majority(&reached);
+        if !self.is_observer() {
+            self.count("hidden leader that is cut off", is_cut_off);
+            return Ok(());
+        }
         same("being cut off", &row.status.cut_off.is_some(), &is_cut_off)?;
         self.count("leader that is cut off", is_cut_off);
         row.status.cut_off.map_or(Ok(()), |it| self.tally("its reach", it.reached, s, &reached))
@@ -167,6 +182,20 @@ impl Judge<'_> {
             && matches!(candidate.role, Role::Candidate | Role::Leader);
         self.count(kind, has_fate);
         same("the fate of its vote", &vote.fate, &has_fate.then_some(fate))
+    }
+
+    /// It has refused each of these candidates in its current term, and the reason still holds.
+    fn refusals(&mut self, row: &Row<'_>, s: &Server) -> Verdict {
+        let end = |s: &Server| (image(s).last_term(), image(s).last_index());
+        for candidate in row.refused.iter() {
+            demand!(self.is_observer(), "a refusal is given away");
+            let has_refused = self.past.refusals.contains(&(s.id, candidate.0, image(s).term));
+            demand!(has_refused, "it has not refused {candidate} for its log");
+            let is_behind = end(self.server(candidate)) < end(s);
+            demand!(is_behind || !self.is_exact(), "{candidate}'s log is not behind");
+            self.coverage.judged("refusal");
+        }
+        Ok(())
     }
 
     fn counts_of_leader(&mut self, row: &Row<'_>, s: &Server) -> Verdict {

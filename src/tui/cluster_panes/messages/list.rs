@@ -1,0 +1,164 @@
+//! The list of the messages in flight, in order of arrival, and then of those that the last action lost.
+
+use crate::raft::ids::NodeId;
+use crate::raft::transport::{InFlight, Message, MessageKind, MessageNumber};
+use crate::session::feed::LostMessage;
+use crate::sim::cluster::event::MessageSummary;
+use crate::tui::state::Pane;
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::{View, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+/// From this width on, a message shows its number.
+const WIDTH_WITH_DETAILS: u16 = 44;
+const NUMBER_WIDTH: u16 = 6;
+
+struct Row<'a> {
+    number: MessageNumber,
+    from: NodeId,
+    to: NodeId,
+    description: String,
+    /// `None` if the message was lost.
+    flight: Option<&'a InFlight>,
+}
+
+impl<'a> Row<'a> {
+    fn in_flight(view: &View<'_>, flight: &'a InFlight) -> Self {
+        Self {
+            number: flight.number,
+            from: flight.envelope.from,
+            to: flight.envelope.to,
+            description: describe(view, flight),
+            flight: Some(flight),
+        }
+    }
+
+    fn lost(message: &LostMessage) -> Self {
+        Self {
+            number: message.number,
+            from: message.from,
+            to: message.to,
+            description: message.kind.name(),
+            flight: None,
+        }
+    }
+}
+
+/// If the list is too long, its last row shows how many more there are.
+pub(super) fn extent(view: &View<'_>, list: Rect) -> Extent {
+    let count = view.message_count();
+    let height = usize::from(list.height);
+    let page = if count > height { height.saturating_sub(1) } else { height };
+    Extent { count, page: page.max(1) }
+}
+
+/// The index of the message at a cell of the list.
+pub(super) fn hit(view: &View<'_>, list: Rect, position: Position) -> Option<usize> {
+    let extent = extent(view, list);
+    let line = usize::from(position.y - list.y);
+    let index = view.ui.visible_scroll(Pane::Network, extent).top + line;
+    if line < extent.page && index < extent.count { Some(index) } else { None }
+}
+
+pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let extent = extent(view, list);
+    let scroll = view.ui.visible_scroll(Pane::Network, extent);
+    // The lost messages follow those in flight.
+    let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
+    let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
+    let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
+    // After a step, a wire shows that step's message, and a highlighted row would compete with it.
+    let highlights_cursor = view.stepped_rpc().is_none();
+    for (line, row) in (0..list.height).zip(in_flight.chain(lost).take(extent.page)) {
+        let is_selected = scroll.top + usize::from(line) == scroll.cursor;
+        let is_highlighted = is_selected && highlights_cursor;
+        if is_highlighted {
+            Pen::on(buffer, list, line, theme).paint(list.width, theme.row());
+        }
+        let mut pen = Pen::on(buffer, list, line, theme);
+        pen.symbol(if is_selected { theme.signs.selected } else { ' ' }, theme.loud());
+        draw_row(view, &row, is_highlighted, list.width >= WIDTH_WITH_DETAILS, &mut pen);
+    }
+    if extent.count > extent.page && list.height > 1 {
+        let below = extent.count.saturating_sub(scroll.top + extent.page);
+        let text = overflow_text(view, scroll.top, below);
+        Pen::on(buffer, list, list.height - 1, theme).skip(1).text(&text, theme.label());
+    }
+}
+
+fn draw_row(
+    view: &View<'_>,
+    row: &Row<'_>,
+    is_highlighted: bool,
+    is_wide: bool,
+    pen: &mut Pen<'_>,
+) {
+    let theme = view.theme;
+    if is_wide {
+        pen.left(&row.number.to_string(), NUMBER_WIDTH, theme.label());
+    }
+    let style = if is_highlighted { theme.loud().bold() } else { theme.text() };
+    pen.text(&format!("{}{}{}", row.from, theme.signs.next, row.to), style).skip(1);
+
+    let status = match row.flight {
+        None => "lost".to_owned(),
+        Some(_) if view.is_replay() => String::new(),
+        Some(flight) if !flight.is_deliverable() => "held".to_owned(),
+        Some(flight) => {
+            let width = pen.room().saturating_sub(columns(&row.description) + 1);
+            words::first_that_fits(arrival_wordings(view, flight), width)
+        }
+    };
+    let status_style = if row.flight.is_some() { theme.label() } else { theme.lost() };
+    let reserved = if status.is_empty() { 0 } else { columns(&status) + 1 };
+    let description_width = pen.room().saturating_sub(reserved);
+    pen.cut(&row.description, description_width, style);
+    pen.go_to_last(columns(&status)).text(&status, status_style);
+}
+
+/// How many messages are scrolled out above and below the list.
+fn overflow_text(view: &View<'_>, above: usize, below: usize) -> String {
+    let [up, down] = view.theme.signs.beyond;
+    let mut parts = Vec::new();
+    if above > 0 {
+        parts.push(format!("{up} {above} more"));
+    }
+    if below > 0 {
+        parts.push(format!("{down} {below} more"));
+    }
+    parts.join("  ")
+}
+
+/// `vote request`, `append #4-5`, `vote reply: no`.
+pub(super) fn describe(view: &View<'_>, flight: &InFlight) -> String {
+    let envelope = &flight.envelope;
+    let kind = envelope.message.kind();
+    if let Message::AppendEntries(append) = &envelope.message
+        && kind == MessageKind::Append
+    {
+        let first = append.prev.index.next();
+        let last = append.prev.index.plus(append.entries.len() as u64);
+        return format!("append {}", words::entries(first, last));
+    }
+    match MessageSummary::of(envelope).is_yes().filter(|_| view.shows().may_show_verdict(flight)) {
+        Some(true) => format!("{}: yes", kind.name()),
+        Some(false) => format!("{}: no", kind.name()),
+        None => kind.name(),
+    }
+}
+
+/// When a message is due, longest wording first. The last is empty, because what a message says matters more.
+fn arrival_wordings(view: &View<'_>, flight: &InFlight) -> [String; 4] {
+    match flight.due.0.saturating_sub(view.cluster.now().0) {
+        0 => ["due now", "now", "+0", ""].map(str::to_owned),
+        ticks => [
+            format!("in {}", words::count(ticks, "tick", "ticks")),
+            format!("in {ticks}"),
+            format!("+{ticks}"),
+            String::new(),
+        ],
+    }
+}
