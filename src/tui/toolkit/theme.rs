@@ -66,7 +66,7 @@ signs! {
     down: char = '✗', 'x';      // also: a lost message
     selected: char = '▌', '>';  // before the selected row; beside a text
     next: char = '▸', '>';      // between a sender and a receiver
-    acts_left: char = '◂', '<'; // a receiver to the left of the sender
+    acts_left: char = '◂', '<'; // in States, an arrow that points left
     yes: char = '✓', '+';       // a vote or an append is accepted; all is safe
     no: char = '✗', 'x';
     votes: [char; 3] = ['▮', '▯', '·'], ['#', '-', '.']; // received, still needed, the rest

@@ -30,7 +30,7 @@ pub struct Wire {
     pub fault: Option<LinkFault>,
     /// The ticks that it adds to each message.
     pub latency: u64,
-    /// In the order of arrival, and then those that the last action lost.
+    /// The one that has just been delivered, those in flight in the order of arrival, and then the lost ones.
     pub messages: Vec<Message>,
 }
 

@@ -1,8 +1,9 @@
 //! Chooses the columns of the logs.
 //!
 //! A column shows commands on all rows or on none. When room is short, the least important commands go first, then equal
-//! neighbours fold into one column, and last the least important columns leave. What matters most is the chosen entry, a
-//! compared or conflicting one, and then the newest.
+//! neighbours fold into one column, and last the least important columns leave. What matters most is the chosen entry, the
+//! first conflicting one, each leader's newest write, and then the newest entries. A compared entry gets a column, but
+//! its command has no priority. The word on a no-op comes last.
 
 use super::{Context, Drawing};
 use crate::raft::ids::Index;
@@ -81,7 +82,7 @@ pub(super) fn choose(context: &Context<'_>, room: u16, edges: u16) -> Vec<Column
     });
     let with_fewer = (!is_whole || is_short).then(|| planner.with_fewer_slots());
 
-    // Leaving columns out must gain a command.
+    // The whole logs with a single command are still preferred, unless leaving columns out shows more commands.
     let with_all = with_all.or_else(|| planner.with_all_slots(command_count.min(1)));
     let spans = with_fewer.into_iter().chain(with_all).max_by_key(commands_in).unwrap_or_default();
     let mut columns: Vec<_> = spans.iter().map(|span| planner.column(*span)).collect();
