@@ -171,7 +171,7 @@ fn a_violating_event_is_followed_by_its_alarm() {
     window.size = (80, 24);
     window
         .line("filter leader")
-        .press_until("Tab", |it| it.focused_pane() == Pane::Why)
+        .press_until("Tab", |it| it.focused_pane() == Pane::Now)
         .keys("Enter");
     window.sees("what it violated (§5.2)").sees("while majority is off");
 }

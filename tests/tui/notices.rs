@@ -2,7 +2,6 @@
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::live::SECOND;
 use crate::support::window::scenarios::after;
 use granary::tui::toolkit::input::Input;
@@ -126,7 +125,7 @@ fn a_delivery_after_an_alarm_is_reported_with_its_effect() {
     let mut window = before_second_vote();
     window.keys("e").sees("✗ VIOLATED").keys("4 < 2");
     assert_eq!(window.status_line(), "delivered the vote request from s2 to s4");
-    let now = now_lines(&window.frame());
+    let now = window.summary_lines();
     assert!(now.iter().any(|line| line.contains("s4 votes for s2")), "{}", window.shown());
 }
 

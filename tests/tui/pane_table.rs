@@ -32,7 +32,7 @@ const STORED_PANES: [(Pane, &str); 7] = [
     (Pane::Network, "Network"),
     (Pane::Time, "Time"),
     (Pane::States, "States"),
-    (Pane::Why, "Why"),
+    (Pane::Now, "Why"),
     (Pane::Server, "Server"),
     (Pane::Store, "Clients and store"),
 ];
@@ -53,7 +53,7 @@ fn the_name_that_any_release_stored_restores_its_pane() {
     let earlier = [(Pane::Logs, "Nodes and logs"), (Pane::States, "states more Time")];
     for (pane, name) in STORED_PANES.into_iter().chain(earlier) {
         let mut app = blank_app();
-        app.ui.selection.focus_pane(if pane == Pane::Why { Pane::Logs } else { Pane::Why });
+        app.ui.selection.focus_pane(if pane == Pane::Now { Pane::Logs } else { Pane::Now });
         app.restore_focus(&format!("s1 leader {name}"));
         assert_eq!(app.ui.selection.focused_pane(), pane, "{name}");
     }
@@ -63,9 +63,9 @@ fn the_name_that_any_release_stored_restores_its_pane() {
 fn an_unknown_name_or_that_of_an_overlay_leaves_the_focus_alone() {
     for name in ["Variables", "Now", "Store", "Help", "Lessons and plays"] {
         let mut app = blank_app();
-        app.ui.selection.focus_pane(Pane::Why);
+        app.ui.selection.focus_pane(Pane::Network);
         app.restore_focus(&format!("s1 {name}"));
-        assert_eq!(app.ui.selection.focused_pane(), Pane::Why, "{name}");
+        assert_eq!(app.ui.selection.focused_pane(), Pane::Network, "{name}");
     }
 }
 

@@ -1,14 +1,12 @@
 //! A read, step by step, and how a stale answer looks.
 
-use super::store::pane_text;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
-use granary::tui::state::Pane;
 
 const STORED: &str = "elect s1; settle; submit set x 1; settle";
 
 fn now(window: &mut TestWindow) -> String {
-    pane_text(window, Pane::Now)
+    window.summary()
 }
 
 /// The presenter view's screen, at a width at which no caption wraps.

@@ -1,16 +1,14 @@
 //! A retried command: how to send it, and how the window shows that it is skipped.
 
 use super::milestones::caption;
-use super::store::pane_text;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
-use granary::tui::state::Pane;
 
 const OVERWRITTEN: &str = "elect s4; settle; submit tea=hot c7:3; settle; submit tea=cold; settle";
 
 fn now(window: &mut TestWindow) -> String {
-    pane_text(window, Pane::Now)
+    window.summary()
 }
 
 /// The texts of a server's entries on the screen, with a bar between them.

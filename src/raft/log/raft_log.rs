@@ -382,7 +382,7 @@ impl RaftLog {
     }
 
     /// The first index with this term or a higher one, or else the index after the end. Assumes that terms do not decrease.
-    fn first_at_or_above(&self, term: Term) -> Index {
+    pub(crate) fn first_at_or_above(&self, term: Term) -> Index {
         let earlier_chunks =
             self.sealed.partition_point(|chunk| chunk.last_term().is_some_and(|last| last < term));
         let chunk = self.sealed.get(earlier_chunks).map_or(&self.tail, Arc::as_ref);

@@ -37,7 +37,7 @@ pub(crate) struct Milestone<'a> {
 }
 
 impl<'a> Milestone<'a> {
-    /// The event whose sentence is bold in its caption, and which the Why pane explains.
+    /// The event whose sentence is bold in its caption, and which the Now pane explains.
     pub(crate) fn main_event(&self) -> Option<&'a KeyEvent> {
         self.events.iter().copied().min_by_key(|it| it.rank())
     }

@@ -100,7 +100,7 @@ impl App {
         let top = self.ui.top_pane();
         let needs_clamping = |pane: &Pane| match pane {
             // Counting these two panes' rows is expensive. Their cursors are clamped when drawn or moved.
-            Pane::Why if self.ui.causes.follows_newest() => false,
+            Pane::Now if self.ui.causes.follows_newest() => false,
             Pane::Store if self.ui.selection.focused_pane() != Pane::Store => false,
             // The help always has at least two rows, so this cursor is in range.
             Pane::Help if self.ui.pane_scroll(Pane::Help).cursor <= 1 => false,

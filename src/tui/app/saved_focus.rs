@@ -10,7 +10,7 @@ const STORED_PANES: [(Pane, &str); 7] = [
     (Pane::Network, "Network"),
     (Pane::Time, "Time"),
     (Pane::States, "States"),
-    (Pane::Why, "Why"),
+    (Pane::Now, "Why"),
     (Pane::Server, "Server"),
     (Pane::Store, "Clients and store"),
 ];

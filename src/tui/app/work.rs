@@ -238,7 +238,7 @@ impl App {
                 // The action that the report describes may still be in the queue.
                 let is_due =
                     self.ui.stepping.has_message_report() && !self.simulation.has_requested_work();
-                // In an election, the advice on the next move matters more. The Why pane shows the effect anyway.
+                // In an election, the advice on the next move matters more. The Now pane shows the effect anyway.
                 if is_due && advice(&self.view()).is_none() {
                     message_report::show(self);
                 }

@@ -1,7 +1,7 @@
 //! The panes that show the cluster. They depend on no feature, and drawing changes nothing but the buffer.
 //!
 //! Begin with [`server`], which is the shortest, and then read [`logs`], which has the rows of the servers. Those two have a
-//! fixed position, as do [`messages`], [`ring`], [`time`], [`states`], [`now`], [`why`], [`store`] and [`variables`].
+//! fixed position, as do [`messages`], [`ring`], [`time`], [`states`], [`now`], [`store`] and [`variables`].
 //! [`details`] and [`members`] open as overlays. [`crate::tui::features`] has the steps for adding a pane.
 //!
 //! A pane is defined by a [`PaneRow`](crate::tui::view_model::PaneRow). A text pane is a
@@ -21,11 +21,10 @@ pub mod details;
 pub mod logs;
 pub mod members;
 pub mod messages;
-pub(crate) mod now;
+pub mod now;
 pub(crate) mod ring;
 pub(crate) mod server;
 pub(crate) mod states;
 pub mod store;
 pub(crate) mod time;
 pub(crate) mod variables;
-pub mod why;

@@ -1,4 +1,4 @@
-//! Server pane: the selected server in the terms of Figure 2, shown below the logs on large screens.
+//! Server pane: the selected server in the terms of Figure 2, shown above a chosen diagram on the largest screens.
 
 use super::details::server;
 use crate::tui::state::Pane;
@@ -20,7 +20,7 @@ fn title(view: &View<'_>, _width: u16) -> Heading {
     Heading {
         name: Some(node.id().to_string()),
         says: Line::styled(format!(" {} ", server::word(view, node)), view.theme.text()),
-        counts: Line::styled("Figure 2", view.theme.label()),
+        counts: Line::styled("Figure 2; Enter shows all", view.theme.label()),
         ..Heading::default()
     }
 }

@@ -33,7 +33,7 @@
 //!    Test it with a `TestWindow`, as `tests/tui/rulebook.rs` does, and run `GOLDEN=write cargo test`.
 //!
 //! A *fixed* pane has an area of its own in `state/layout`. It skips step 1, and lives in `cluster_panes`. If `Tab`
-//! reaches it, put its variant before `Now`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just
+//! reaches it, put its variant before `Ring`, and add its name in `tests/tui/pane_table.rs`. Otherwise put the variant just
 //! before `Text`.
 
 pub(crate) mod actions;

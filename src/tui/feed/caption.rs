@@ -1,4 +1,4 @@
-//! A milestone's caption, made of the Why pane's sentences. A live run, its replay and its slides share it.
+//! A milestone's caption, made of the Now pane's sentences. A live run, its replay and its slides share it.
 
 use super::round::{Passage, passages};
 use super::step_words::{RowContext, StepWords};

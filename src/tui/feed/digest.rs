@@ -1,4 +1,4 @@
-//! Removes routine [rows](super::rows) from the Why pane when it has no filter.
+//! Removes routine [rows](super::rows) from the Now pane when it has no filter.
 //!
 //! A routine row is kept only while it is the newest row, so that every step shows something. A series of rejections is
 //! shown as one row, at the position of the newest rejection.

@@ -1,4 +1,4 @@
-//! The filter of the Why pane: which events of the feed get a row.
+//! The filter of the Now pane: which events of the feed get a row.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::Wording;

@@ -1,4 +1,4 @@
-//! Groups the event feed into the rows of the Why pane.
+//! Groups the event feed into the rows of the Now pane.
 //!
 //! Steps are joined as [`super::merging`] allows, and repetitions are folded into one row with a count. Without a
 //! filter, [`super::digest`] then removes routine rows.

@@ -1,4 +1,4 @@
-//! The rules by which events share a row, for the Why pane and for captions alike.
+//! The rules by which events share a row, for the Now pane and for captions alike.
 //!
 //! 1. The events of one server's step share a row: [`FeedRow::can_absorb`].
 //! 2. Servers that did the same share a row: [`FeedRow::is_same_step`], [`is_same_rejection`] and [`is_same_loss`].

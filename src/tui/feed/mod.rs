@@ -1,8 +1,8 @@
-//! Turns the session's events into the rows of the Why pane and the captions of milestones, and words them. Nothing
+//! Turns the session's events into the rows of the Now pane and the captions of milestones, and words them. Nothing
 //! here draws, or knows the window's state.
 //!
 //! - Begin with [`rows`], which defines a row. [`merging`] has the rules by which events share one.
-//! - [`grouping`] makes the rows of the Why pane, and [`filter`] and [`digest`] decide what it leaves out.
+//! - [`grouping`] makes the rows of the Now pane, and [`filter`] and [`digest`] decide what it leaves out.
 //! - [`round`] makes the rows of a [`caption`].
 //! - [`step_words`] gives a row its sentence and its reason.
 //! - The other files each read one kind of fact from the events.

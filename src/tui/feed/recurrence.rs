@@ -1,4 +1,4 @@
-//! Detects events whose wording in the Why pane depends on earlier events: a repeated answer to a retried request, and
+//! Detects events whose wording in the Now pane depends on earlier events: a repeated answer to a retried request, and
 //! the first use of a feature that Figure 2 of the Raft paper lacks.
 
 use crate::raft::node::Event;
@@ -38,7 +38,7 @@ pub(crate) fn is_repeat<'a>(
         })
 }
 
-/// A feature that the paper describes outside Figure 2. The Why pane cites its section the first time it is used.
+/// A feature that the paper describes outside Figure 2. The Now pane cites its section the first time it is used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extension {
     Noop,

@@ -1,4 +1,4 @@
-//! Groups a follower's rejections of appends into series. The Why pane shows each series as one row, with a count.
+//! Groups a follower's rejections of appends into series. The Now pane shows each series as one row, with a count.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;

@@ -1,7 +1,7 @@
 //! Divides a milestone's events into the sentences of its caption, in the order in which they happened.
 //!
 //! Events share a sentence as [`super::merging`] allows. A round is complete when it is worded, so either of two steps
-//! may move to the other. In the Why pane, only the newer one moves.
+//! may move to the other. In the Now pane, only the newer one moves.
 
 use super::merging::{concerned_server, is_same_loss};
 use super::rows::{FeedEvents, FeedRow};

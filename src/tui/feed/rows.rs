@@ -1,4 +1,4 @@
-//! A row of the Why pane or of a caption, and the events that it stands for.
+//! A row of the Now pane or of a caption, and the events that it stands for.
 //!
 //! A row is a step: everything one server did because of one message, timeout or request. It may also stand for the same
 //! step on other servers, and for repetitions. [`super::grouping`] and [`super::round`] make the rows.

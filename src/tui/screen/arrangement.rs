@@ -18,7 +18,7 @@ const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 /// The height at which the rule list shows the features and the basic rules without scrolling.
 const RULES_HEIGHT_MIN: u16 = 22;
 
-/// The lines below the client's line that are enough for Now and a few events.
+/// The lines below the client's line that are enough for the summary and a few events.
 const LOWER_HEIGHT_USUAL: u16 = 9;
 /// Enough for any page of a lesson, or a step's report.
 const LOWER_HEIGHT_TALL: u16 = 14;
@@ -48,6 +48,7 @@ impl View<'_> {
             zoom: if is_zoomed { Some(self.ui.selection.focused_pane()) } else { None },
             store: self.store_space(),
             diagram: self.diagram(),
+            is_diagram_chosen: self.ui.display.diagram().chosen().is_some(),
             has_message_list: messages::is_wanted(self),
             reading_kind: self.reading_kind(),
             lower_height: if width < WIDTH_FOR_LOW_PANES || self.needs_tall_panes(overlay_space) {
@@ -72,14 +73,14 @@ impl View<'_> {
             needs.reading = ReadingSpace::Text(reading_column::height(self, area.width));
             layout = Layout::of((width, height), &needs);
         }
-        let has_situation = overlay_space == ReadingSpace::Nothing && now::is_wanted(self);
-        // The Now pane keeps its size while a selected message hides the last step's report.
+        let has_situation = overlay_space == ReadingSpace::Nothing && now::summary::is_wanted(self);
+        // The summary keeps its size while a selected message hides the last step's report.
         let keeps_size = has_situation && self.ui.stepping.last_step(None).is_some();
         let shows_rpc = self.stepped_rpc().is_some() || keeps_size;
         if shows_rpc && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
         } else if has_situation && !is_zoomed {
-            layout.make_room_for_now(now::height(layout.completions.width));
+            layout.make_room_for_summary(now::summary::height(layout.completions.width));
         }
         layout
     }
@@ -124,7 +125,7 @@ impl View<'_> {
         }
     }
 
-    /// Whether the user has asked for something that needs more lines than Now and Why. The running cluster never does.
+    /// Whether the user has asked for something that needs more lines than Now usually has. The running cluster never does.
     fn needs_tall_panes(&self, reading: ReadingSpace) -> bool {
         let display = &self.ui.display;
         reading == ReadingSpace::Column
@@ -149,7 +150,7 @@ impl View<'_> {
     fn place_rpc(&self, layout: &mut Layout, needs: &LayoutNeeds) {
         let mut with_rpc = layout.clone();
         let is_diagram_optional = self.ui.display.diagram() == DiagramChoice::Automatic
-            && layout.class == SizeClass::Wide;
+            && layout.class >= SizeClass::Wide;
         if is_diagram_optional && layout.is_tight_for_rpc() {
             let size = (layout.area.width, layout.area.height);
             with_rpc = Layout::of(size, &LayoutNeeds { diagram: None, ..*needs });
@@ -161,7 +162,7 @@ impl View<'_> {
             with_rpc.shrink_text(height.saturating_sub(1));
         }
         with_rpc.make_room_for_rpc();
-        if with_rpc.place(Pane::Now).is_some() {
+        if with_rpc.has_summary() {
             *layout = with_rpc;
         }
     }

@@ -4,7 +4,7 @@ use super::bars::{footer, status_line};
 use super::{presenter, reading_column};
 
 use crate::tui::cluster_panes::{
-    details, logs, messages, now, ring, server, states, store, time, variables, why,
+    details, logs, messages, now, ring, server, states, store, time, variables,
 };
 use crate::tui::features::{
     alarm, branches, help, lesson, lesson_list, menu, role_play, rules, what_if,
@@ -28,10 +28,9 @@ pub static PANES: [PaneRow; Pane::COUNT] = [
     messages::PANE,
     time::PANE,
     states::PANE,
-    why::PANE,
+    now::PANE,
     server::PANE,
     store::PANE,
-    now::PANE,
     ring::PANE,
     variables::PANE,
     lesson::draw::PANE,
@@ -90,7 +89,6 @@ fn has_presenter_text(view: &View<'_>, layout: &Layout) -> bool {
 fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let mut areas: Vec<_> =
         layout.places.iter().map(|placed| placed.area).chain(layout.reading_area).collect();
-    // Completions cover the Now and Why panes, with the heading between them.
     if view.ui.prompt.get().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         areas.retain(|area| !area.intersects(layout.completions));
         areas.push(layout.completions);
@@ -165,8 +163,7 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
     if pane == Pane::Logs
         && let Some(rows) = logs::placed_rows(view, layout)
     {
-        let (_, name) = rows.names().find(|(server, _)| view.is_selected(*server))?;
-        return Some(Position::new(name.x - 1, name.y));
+        return rows.marker;
     }
     let markers = || view.theme.selection_markers(frame, area);
     // The marker is at the left edge, unless a list has several columns.
@@ -226,18 +223,17 @@ pub(crate) fn hit(
     if is_covered(view, layout, position) {
         return None;
     }
-    let (pane, area) = match layout.reading_area {
+    let (pane, inner) = match layout.reading_area {
         Some(area) if area.contains(position) => {
-            (view.ui.top_pane().filter(|_| !has_presenter_text(view, layout))?, area)
+            (view.ui.top_pane().filter(|_| !has_presenter_text(view, layout))?, below_heading(area))
         }
         _ => {
             let pane_place = layout
                 .pane_at(position)
                 .filter(|it| it.pane.can_have_focus() || it.pane == Pane::Ring)?;
-            (pane_place.pane, pane_place.area)
+            (pane_place.pane, pane_place.inner())
         }
     };
-    let inner = below_heading(area);
     let is_shown = inner.contains(position) && placeholder(view, pane).is_none();
     let target = if is_shown { pane.row().target_at(view, inner, position) } else { None };
     Some((pane, target))

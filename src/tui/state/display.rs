@@ -71,7 +71,7 @@ impl Display {
         self.is_tight = is_tight;
     }
 
-    /// Whether the Store pane replaces the Now and Why panes.
+    /// Whether the Store pane replaces the Now pane.
     pub fn shows_stores(&self) -> bool {
         self.shows_stores
     }

@@ -1,9 +1,9 @@
 //! What is computed for a frame before it is drawn. It is derived from the simulation, the [`Ui`](super::Ui), the time
 //! and the size of the screen.
 
+use super::PlayNeeds;
 use super::cursors::Cursors;
 use super::layout::{Layout, SizeClass};
-use super::{Pane, PlayNeeds};
 use crate::session::OpenPlay;
 use crate::session::course::lecture::chapters;
 use crate::tui::features::stepping::state::PastSteps;
@@ -14,8 +14,8 @@ pub(crate) struct Frame {
     /// In cells. `None` until the event loop has reported it.
     screen_size: Option<(u16, u16)>,
     layout: Layout,
-    /// The area of the Now pane below its heading, before a long status line covers any of it.
-    now_area: Rect,
+    /// The area of the summary in the Now pane, before a long status line covers any of it.
+    summary_area: Rect,
     play_needs: PlayNeeds,
     /// The name of the play for which `play_needs` was computed.
     play_needs_of: Option<String>,
@@ -41,9 +41,9 @@ impl Frame {
         (self.layout.area.width, self.layout.area.height)
     }
 
-    /// Empty if the frame has no Now pane.
-    pub(crate) fn now_area(&self) -> Rect {
-        self.now_area
+    /// Empty if the frame has no summary.
+    pub(crate) fn summary_area(&self) -> Rect {
+        self.summary_area
     }
 
     pub(crate) fn size_class(&self) -> SizeClass {
@@ -72,7 +72,7 @@ impl Frame {
     }
 
     pub(crate) fn set_layout(&mut self, layout: Layout) {
-        self.now_area = layout.inner(Pane::Now);
+        self.summary_area = layout.summary();
         self.layout = layout;
     }
 

@@ -15,14 +15,12 @@ pub enum Pane {
     Time,
     /// The state diagram of Figure 4.
     States,
-    /// The event feed, with reasons.
-    Why,
+    /// A summary of what the cluster is doing, and below it the events with their reasons.
+    Now,
     /// The selected server in the terms of Figure 2.
     Server,
     /// Client requests, and the servers' stores.
     Store,
-    /// What the cluster is doing, and which keys to try.
-    Now,
     /// The servers on a circle, with the links between them.
     Ring,
     /// The variables of Figure 2 that the rows do not show.
@@ -52,6 +50,6 @@ impl Pane {
     }
 
     pub fn can_have_focus(self) -> bool {
-        self < Self::Now
+        self < Self::Ring
     }
 }

@@ -180,12 +180,12 @@ impl Ui {
         let follows_newest = self.causes.follows_newest();
         let stays_at_end = match pane {
             Pane::Logs if self.selection.is_on_entry() => false,
-            // A quiz answer moves the Why pane's cursor to an earlier event, but the logs should still show their
+            // A quiz answer moves the Now pane's cursor to an earlier event, but the logs should still show their
             // newest entries.
             Pane::Logs => {
                 follows_newest || (self.lesson.deciding_event().is_some() && self.is_on_text())
             }
-            Pane::Why => follows_newest,
+            Pane::Now => follows_newest,
             _ => false,
         };
         if stays_at_end {
@@ -237,7 +237,7 @@ impl Ui {
         true
     }
 
-    /// Shows the Store pane instead of the Now and Why panes, or switches back.
+    /// Shows the Store pane instead of the Now pane, or switches back.
     pub fn show_stores(&mut self, show: bool) {
         self.display.set_shows_stores(show);
         if show {

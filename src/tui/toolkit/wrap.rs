@@ -27,10 +27,20 @@ pub fn wrap(text: &str, width: u16) -> Vec<String> {
     lines
 }
 
+/// Splits a line at its spaces, except within a citation such as `(Fig. 2)`.
+fn words(line: &str) -> impl Iterator<Item = &str> {
+    let is_in_citation =
+        |space: usize| ["(Fig.", "(diss."].iter().any(|it| line[..space].ends_with(it));
+    let spaces =
+        line.match_indices(' ').map(|(space, _)| space).filter(move |it| !is_in_citation(*it));
+    let mut start = 0;
+    spaces.chain([line.len()]).map(move |end| &line[std::mem::replace(&mut start, end + 1)..end])
+}
+
 fn wrap_line(line: &str, width: u16, lines: &mut Vec<String>) {
     let mut current = String::new();
     let mut current_width = 0_u16;
-    for word in line.split(' ') {
+    for word in words(line) {
         let needs_space = !current.is_empty();
         if needs_space {
             current_width = current_width.saturating_add(1);

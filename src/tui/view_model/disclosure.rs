@@ -21,9 +21,9 @@ pub(crate) struct Disclosure {
     pub(crate) explanations: bool,
     /// How many votes or copies are needed, and the reports on an RPC, which include that number.
     pub(crate) majority: bool,
-    /// The reasons in the Why pane that say what a server needs.
+    /// The reasons in the Now pane that say what a server needs.
     pub(crate) requirements: bool,
-    /// The Now pane's description of the situation, and the keys that it offers.
+    /// The summary's description of the situation, and the keys that it offers.
     pub(crate) advice: bool,
     /// The words "split vote".
     pub(crate) split_vote: bool,

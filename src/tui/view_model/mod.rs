@@ -14,7 +14,7 @@
 //! - The other files compute what several panes show.
 //!
 //! A count on the screen, such as of votes or copies, needs a function in `sim/explain/facts/counts.rs` or
-//! `server_status.rs`. A sentence of the Now pane needs a case in `sim/explain/facts/situation`, its words in
+//! `server_status.rs`. A sentence of the summary needs a case in `sim/explain/facts/situation`, its words in
 //! `sim/explain/wording/situation.rs`, and a check that it is true in `tests/sim/spec/claims/now.rs`. An event is put
 //! into words by [`crate::sim::explain::wording`].
 

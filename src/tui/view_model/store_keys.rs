@@ -161,7 +161,8 @@ pub(crate) fn recent_keys<'a>(view: &View<'a>) -> Vec<&'a [u8]> {
     }
     keys.sort_by_key(|(_, entry)| Reverse(entry.set_by));
     keys.dedup_by_key(|(key, _)| *key);
-    keys.into_iter().map(|(key, _)| key).filter(|key| !is_filler(view, key)).collect()
+    keys.retain(|(key, entry)| !is_placeholder(view, key, entry));
+    keys.into_iter().map(|(key, _)| key).collect()
 }
 
 /// The keys that clients have written, for a pane that may not have room for all: those that differ come first, and the
@@ -190,14 +191,14 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
 
 /// Whether a key holds only the placeholder that a preset log generates for an entry, such as `k7=t3`, and all servers
 /// that have the key agree on its value.
-pub(crate) fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
-    if view.cluster.setup().presets.is_empty() {
-        return false;
-    }
+fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
     let mut entries = view.seen_nodes().filter_map(|node| node.store().get(key));
     let Some(first) = entries.next() else { return false };
-    let is_term = |value: &[u8]| matches!(value, [b't', digits @ ..] if digits.iter().all(u8::is_ascii_digit));
-    key == format!("k{}", first.set_by).as_bytes()
-        && is_term(&first.value)
-        && entries.all(|other| other.value == first.value)
+    is_placeholder(view, key, first) && entries.all(|other| other.value == first.value)
+}
+
+fn is_placeholder(view: &View<'_>, key: &[u8], entry: &StoreEntry) -> bool {
+    !view.cluster.setup().presets.is_empty()
+        && matches!(&*entry.value, [b't', digits @ ..] if digits.iter().all(u8::is_ascii_digit))
+        && key.strip_prefix(b"k") == Some(entry.set_by.0.to_string().as_bytes())
 }

@@ -1,6 +1,6 @@
 //! Decides the subject of a frame, so that the panes never show different messages.
 //!
-//! The rows highlight the subject on its wire and mark its [comparison](View::comparison). The Why pane selects its event.
+//! The rows highlight the subject on its wire and mark its [comparison](View::comparison). The Now pane selects its event.
 
 use super::View;
 use super::prose::Prose;

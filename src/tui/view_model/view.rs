@@ -272,7 +272,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// The rows of the Why pane, oldest first.
+    /// The rows of the Now pane, oldest first.
     pub fn rows(&self) -> &[FeedRow] {
         self.rows.get_or_init(|| {
             feed_rows_with_pinned(
@@ -284,7 +284,7 @@ impl<'a> View<'a> {
         })
     }
 
-    /// Limits [`Self::rows`] to the end of the feed, if the Why pane shows no more than that. Grouping a full feed
+    /// Limits [`Self::rows`] to the end of the feed, if the Now pane shows no more than that. Grouping a full feed
     /// takes half of a frame's time. This changes the rows' indexes, so the view must then be used only for drawing.
     pub(crate) fn keep_only_newest_rows(&self, height: u16) {
         let ui = self.ui;
@@ -352,9 +352,9 @@ impl<'a> View<'a> {
         row.events_in(self.simulation.feed(), self.walk_event())
     }
 
-    /// The event under the Why pane's cursor.
+    /// The event under the Now pane's cursor.
     pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
-        let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
+        let line = self.ui.pane_cursor(Pane::Now, self.rows().len());
         let row = self.rows().get(line)?;
         // Prefer the row's deletion, even if the same append has first raised the term.
         let deletion =
@@ -363,13 +363,13 @@ impl<'a> View<'a> {
     }
 
     /// Returns the event whose server, message and entry are highlighted: the current event in a chain of causes, or
-    /// the one that the user has selected in the Why pane.
+    /// the one that the user has selected in the Now pane.
     pub(crate) fn highlighted_event(&self) -> Option<&'a ClusterEvent> {
         if let Some(event) = self.walk_event() {
             return Some(event);
         }
         let has_moved_cursor =
-            self.ui.selection.focused_pane() == Pane::Why && !self.ui.causes.follows_newest();
+            self.ui.selection.focused_pane() == Pane::Now && !self.ui.causes.follows_newest();
         if has_moved_cursor { self.selected_event() } else { None }
     }
 

@@ -397,6 +397,13 @@ impl Server {
         self.memory.term
     }
 
+    /// The first uncommitted index that has an entry of the current term, or else the last one.
+    pub fn counted_index(&self) -> u64 {
+        let mut uncommitted = self.commit + 1..self.memory.last_index();
+        let own = uncommitted.find(|index| self.memory.term_at(*index) == Some(self.term()));
+        own.unwrap_or(self.memory.last_index().max(self.commit + 1))
+    }
+
     /// The sets of voters that must each agree: one, or the old and the new.
     pub fn sets(&self) -> &[Ids] {
         self.joint.as_ref().map_or(std::slice::from_ref(&self.voters), |sets| sets)

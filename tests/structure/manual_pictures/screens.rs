@@ -15,12 +15,11 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 /// The text on the screen that each numbered label follows, and the label's line in the legend.
-const LABELS: [(&str, &str); 8] = [
+const LABELS: [(&str, &str); 7] = [
     ("tick 9  ", "Top line: the clock, and anything unusual"),
     ("messages ", "One row per server: messages, role, term, timer, log"),
     ("year=2014 at s1  waits for replies", "The clients' latest requests, and their answers"),
-    ("─ Now ", "Now: the latest news, and keys to try"),
-    ("─ Why ", "Why: what each server did, and the reason"),
+    ("─ Now ", "Now: the news, keys to try, and each event's reason"),
     ("─ Store ", "Store: the keys and values that are applied"),
     ("─ Variables ", "Variables: votes and indexes, as in Figure 2"),
     ("L lessons ", "Bottom line: the main keys"),

@@ -1,6 +1,5 @@
 //! Frame buffers, and their conversion to text.
 
-use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 
@@ -20,21 +19,4 @@ pub fn text(buffer: &Buffer) -> String {
         out.push('\n');
     }
     out
-}
-
-/// The lines of the Now pane below its heading. The last one has the keys. Empty if the frame has no such pane.
-pub fn now_lines(buffer: &Buffer) -> Vec<String> {
-    let shown = text(buffer);
-    let mut rows = shown.lines();
-    let Some((before, after)) = rows.find_map(|row| row.split_once("─ Now ─")) else {
-        return Vec::new();
-    };
-    let width =
-        "─ Now ─".chars().chain(after.chars()).take_while(|it| !"┬┤┼".contains(*it)).count();
-    let lines =
-        rows.map(|row| row.chars().skip(before.chars().count()).take(width).collect::<String>());
-    lines
-        .take_while(|line| !line.starts_with([PLAIN_RULE, FOCUS_RULE]))
-        .map(|it| it.trim().to_owned())
-        .collect()
 }

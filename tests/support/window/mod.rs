@@ -278,6 +278,19 @@ impl TestWindow {
         lines.join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
+    /// The lines of the summary in the Now pane. Unless it shows an RPC, the last one has the keys. Empty if there is no summary.
+    pub fn summary_lines(&mut self) -> Vec<String> {
+        let (area, frame) = (self.layout().summary(), self.frame());
+        let lines =
+            area.rows().map(|row| row.positions().map(|it| frame[it].symbol()).collect::<String>());
+        lines.map(|line| line.trim().to_owned()).collect()
+    }
+
+    /// The summary as one line, with single spaces.
+    pub fn summary(&mut self) -> String {
+        self.summary_lines().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
     /// Asserts that `words` are on the screen.
     #[track_caller]
     pub fn sees(&mut self, words: &str) -> &mut Self {

@@ -110,6 +110,7 @@ pub fn plain_layout(size: (u16, u16), servers: usize, reading: ReadingSpace) -> 
         zoom: None,
         store: StoreSpace::SideColumn,
         diagram: has_time.then_some(Pane::Time),
+        is_diagram_chosen: true,
         has_message_list: false,
         reading_kind: ReadingKind::Other,
         lower_height: 9,

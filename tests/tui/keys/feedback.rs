@@ -134,6 +134,10 @@ fn tab_cycles_through_the_visible_panes() {
     let mut window = elected();
     for (size, panes) in [((60, 20), 4), ((80, 24), 4), ((120, 40), 5), ((200, 60), 6)] {
         window.size = size;
+        if size == (200, 60) {
+            // The Server pane comes with a diagram that the user chooses.
+            window.keys("v v");
+        }
         let mut seen = BTreeSet::new();
         for _ in 0..panes {
             seen.insert(window.focused_pane());
@@ -204,7 +208,7 @@ fn details_describe_the_selected_item() {
     window.line("submit set x 5").line("tick");
     window.keys("Enter").sees("currentTerm").sees("votedFor").keys("Esc");
     window.keys("Right Enter").sees("entry #2 of s1").sees("set x=5").keys("Esc");
-    window.press_until("Tab", |it| it.focused_pane() == granary::tui::state::Pane::Why);
+    window.press_until("Tab", |it| it.focused_pane() == granary::tui::state::Pane::Now);
     window.keys("Enter").sees("because").keys("Esc");
 }
 

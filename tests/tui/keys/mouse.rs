@@ -21,8 +21,8 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
     window.send(&Input::Click { column: entry.x + 1, row: entry.y });
     assert_eq!(window.assert_selected(3).selected_entry(), Some(Index(2)));
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
-    window.click_on("Why");
-    assert_eq!(window.focused_pane(), Pane::Why);
+    window.click_on("Now");
+    assert_eq!(window.focused_pane(), Pane::Now);
     let mut window = window.sized(200, 60);
     window.click_on("─ Clients ─");
     assert_eq!(window.focused_pane(), Pane::Store);
@@ -40,11 +40,11 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     let mut window = elected();
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
-    turn_wheel(&mut window, "Why", true);
-    assert_eq!(window.focused_pane(), Pane::Why);
-    assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before - 3);
-    turn_wheel(&mut window, "Why", false);
-    assert_eq!(window.app.ui.pane_scroll(Pane::Why).cursor, before);
+    turn_wheel(&mut window, "Now", true);
+    assert_eq!(window.focused_pane(), Pane::Now);
+    assert_eq!(window.app.ui.pane_scroll(Pane::Now).cursor, before - 3);
+    turn_wheel(&mut window, "Now", false);
+    assert_eq!(window.app.ui.pane_scroll(Pane::Now).cursor, before);
     window.keys("3");
     turn_wheel(&mut window, "s3 follower", false);
     assert_eq!(window.app.ui.selection.server(), NodeId(4), "one server a notch");
@@ -133,7 +133,7 @@ fn assert_covers(
         let typed = app.ui.prompt.get().map(|prompt| prompt.text().to_owned());
         (
             app.focus_words(),
-            app.ui.pane_scroll(Pane::Why),
+            app.ui.pane_scroll(Pane::Now),
             typed,
             app.has_work(),
             app.simulation.view().trace_hash(),

@@ -38,7 +38,7 @@ fn a_search_moves_to_the_next_and_previous_match() {
     window.keys("S n");
     assert_eq!(window.status_line(), "there is no search yet: press /");
     window.keys("Esc / commits Enter");
-    let cursor = |window: &TestWindow| window.app.ui.pane_scroll(Pane::Why).cursor;
+    let cursor = |window: &TestWindow| window.app.ui.pane_scroll(Pane::Now).cursor;
     let newest = cursor(&window);
     window.keys("n");
     let before = cursor(&window);

@@ -1,7 +1,7 @@
 //! The clock, the selection and the focus are painted as the window's state has them. Other tests rely on that, and
 //! read whichever of the two is easier to reach.
 
-use crate::support::look::{ClockState, ShownClock, focused_heading};
+use crate::support::look::{ClockState, MARK, ShownClock, focused_heading};
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::tui::state::Pane;
@@ -34,8 +34,11 @@ fn only_the_selected_server_is_marked() {
         window.keys(view);
         for (key, selected) in [("3", 3), ("5", 5), ("F", 1)] {
             let names: Vec<_> = window.keys(key).assert_selected(selected).rows().names().collect();
-            let (frame, band) = (window.frame(), window.app.preferences.theme.row().bg);
-            let marked = names.iter().filter(|(_, name)| Some(frame[(0, name.y)].bg) == band);
+            let (frame, bright) = (window.frame(), window.app.preferences.theme.loud().fg);
+            let marked = names.iter().filter(|(_, name)| {
+                let before = &frame[(name.x - 1, name.y)];
+                before.symbol().starts_with(MARK) && Some(before.fg) == bright
+            });
             assert_eq!(marked.map(|(server, _)| server.0).collect::<Vec<_>>(), [selected]);
 
             let shown =
@@ -49,7 +52,7 @@ fn only_the_selected_server_is_marked() {
 #[test]
 fn only_the_focused_pane_has_a_heavy_heading() {
     let mut window = after(5, "elect s1; settle").sized(200, 60);
-    let panes = [(Pane::Network, "Messages"), (Pane::Why, "Why")];
+    let panes = [(Pane::Network, "Messages"), (Pane::Now, "Now")];
     for (focused, name) in panes {
         window.press_until("Tab", |it| it.focused_pane() == focused).sees(&format!("━ {name} ━"));
         for (pane, name) in panes {

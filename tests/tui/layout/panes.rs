@@ -1,9 +1,9 @@
 //! Pane layout at each screen size.
 
 use crate::support::window::TestWindow;
-use crate::support::window::scenarios::plain_layout;
+use crate::support::window::scenarios::{after, plain_layout};
 use granary::tui::state::Pane;
-use granary::tui::state::Pane::{Logs, Server, Store, Time, Variables, Why};
+use granary::tui::state::Pane::{Logs, Now, Server, Store, Time, Variables};
 use granary::tui::state::layout::{Layout, ReadingSpace, SIZE_MAX, SizeClass};
 use granary::tui::toolkit::picture::placed::Part;
 use ratatui::layout::Rect;
@@ -41,8 +41,8 @@ fn the_drawn_area_has_a_maximum_size() {
 fn panes_have_their_expected_places_at_the_four_standard_sizes() {
     type Row = (Size, &'static [(Pane, [u16; 4])]);
     let table: [Row; 4] = [
-        ((60, 20), &[(Logs, [0, 1, 60, 7]), (Store, [39, 9, 21, 10]), (Why, [0, 9, 37, 10])]),
-        ((80, 24), &[(Logs, [0, 1, 80, 12]), (Store, [52, 14, 28, 9]), (Why, [0, 14, 50, 9])]),
+        ((60, 20), &[(Logs, [0, 1, 60, 7]), (Store, [39, 9, 21, 10]), (Now, [0, 9, 37, 10])]),
+        ((80, 24), &[(Logs, [0, 1, 80, 12]), (Store, [52, 14, 28, 9]), (Now, [0, 14, 50, 9])]),
         (
             (120, 40),
             &[
@@ -50,7 +50,7 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
                 (Store, [74, 19, 46, 14]),
                 (Variables, [74, 33, 46, 6]),
                 (Time, [0, 19, 72, 7]),
-                (Why, [0, 26, 72, 13]),
+                (Now, [0, 26, 72, 13]),
             ],
         ),
         (
@@ -60,7 +60,7 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
                 (Store, [146, 24, 54, 29]),
                 (Variables, [146, 53, 54, 6]),
                 (Server, [85, 24, 59, 19]),
-                (Why, [0, 24, 83, 19]),
+                (Now, [0, 24, 83, 19]),
                 (Time, [0, 43, 144, 16]),
             ],
         ),
@@ -86,7 +86,7 @@ fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
             plain_layout(size, 5, ReadingSpace::Text(4)),
         );
         assert_eq!(with.reading_area.map(|area| area.height), Some(lines), "{size:?}");
-        let bottom = |layout: &Layout| layout.place(Why).map(|place| place.area.bottom());
+        let bottom = |layout: &Layout| layout.place(Now).map(|place| place.area.bottom());
         assert_eq!(bottom(&without), bottom(&with), "{size:?}");
         assert_eq!(without.place(Logs), with.place(Logs));
         assert_eq!(without.place(Store), with.place(Store));
@@ -96,7 +96,7 @@ fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
 #[test]
 fn a_long_text_leaves_four_lines_to_why_unless_the_screen_is_small() {
     let why =
-        |size| plain_layout(size, 5, ReadingSpace::Text(40)).place(Why).map(|it| it.area.height);
+        |size| plain_layout(size, 5, ReadingSpace::Text(40)).place(Now).map(|it| it.area.height);
     assert_eq!((why((120, 40)), why((80, 24))), (Some(4), None));
 }
 
@@ -126,7 +126,7 @@ fn panes_stay_on_screen_without_overlap_and_always_include_logs_and_why() {
                         "{what}"
                     );
                     if reading == ReadingSpace::Nothing {
-                        let why = layout.place(Why).expect("it is always there").area;
+                        let why = layout.place(Now).expect("it is always there").area;
                         assert!(why.height >= 3, "{what}");
                     }
                 }
@@ -164,4 +164,11 @@ fn rows_that_do_not_fit_are_announced_at_the_end_where_they_are_missing() {
         let (_, name) = end.expect("there are rows");
         assert_eq!(marks.map(|mark| mark.area.y).collect::<Vec<_>>(), [name.y]);
     }
+}
+
+#[test]
+fn the_largest_screens_show_the_server_pane_only_with_a_chosen_diagram() {
+    let mut window = after(5, "tick 20").sized(200, 60);
+    assert!(window.layout().place(Time).is_some() && window.layout().place(Server).is_none());
+    assert!(window.keys("v v").layout().place(Server).is_some());
 }

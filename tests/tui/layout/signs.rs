@@ -39,11 +39,14 @@ fn outside_the_logs_a_check_mark_is_not_used_for_anything_else() {
 }
 
 #[test]
-fn time_stays_in_its_place_at_the_first_key_and_why_begins_below_its_heading() {
+fn time_stays_in_its_place_at_the_first_key_and_the_events_begin_below_the_summary() {
     let mut window = TestWindow::of(5).sized(120, 40);
     let place = window.position_of("─ Time ─");
     assert_eq!(window.keys("t").position_of("─ Time ─"), place);
-    assert_eq!(window.position_of("s1 starts an election").1, window.position_of("─ Why ─").1 + 1);
+    assert_eq!(
+        window.position_of("s1 starts an election").1,
+        window.layout().summary().bottom() + 1
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! No border moves while the cluster runs, and none but that of Why while a play is read.
+//! No border moves while the cluster runs, and none but that of Now while a play is read.
 
 use crate::support::effort::short_or_long;
 use crate::support::lectures::lectures;
@@ -42,8 +42,9 @@ fn places(window: &mut TestWindow) -> String {
 /// Every border, both as it is laid out and as it is painted.
 fn borders(window: &mut TestWindow) -> String {
     let layout = window.layout();
-    let panes: Vec<_> = layout.places.iter().map(|it| (it.pane, edges(it.area))).collect();
-    let titles = title_places(window, &["Now", "Why"]);
+    let panes: Vec<_> =
+        layout.places.iter().map(|it| (it.pane, edges(it.area), it.inner().y)).collect();
+    let titles = title_places(window, &["Now", "Store"]);
     format!("{panes:?} {} {titles} {}", layout.client_line, places(window))
 }
 
@@ -74,7 +75,7 @@ fn no_border_moves_in_a_demonstration_with_the_clock_running() {
         let mut first = None;
         let mut frame_count = 0;
         demonstrate(&mut window, |window| {
-            // The welcome stands in the place of Now and Why, and so do the completions of a typed line.
+            // The welcome stands in the place of Now and Now, and so do the completions of a typed line.
             if window.shown().contains(" Welcome ") || window.app.ui.prompt.is_open() {
                 return;
             }
@@ -179,10 +180,10 @@ fn no_pane_moves_in_a_teachers_own_play() {
 fn in_a_large_window_why_has_several_lines_at_every_step_of_an_election() {
     for (servers, lines_min) in [(3, 6), (5, 6), (7, 6), (9, 3)] {
         let mut window = TestWindow::of(servers).sized(200, 50);
-        let first = (places(window.keys("3 t e")), window.layout().inner(Pane::Why));
+        let first = (places(window.keys("3 t e")), window.layout().inner(Pane::Now));
         assert!(first.1.height >= lines_min, "{}", window.shown());
         window.press_until("e", |window| {
-            assert_eq!((places(window), window.layout().inner(Pane::Why)), first);
+            assert_eq!((places(window), window.layout().inner(Pane::Now)), first);
             window.view().nodes().all(|node| node.log().last_index().0 == 1)
         });
     }

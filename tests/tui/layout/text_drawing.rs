@@ -94,6 +94,7 @@ fn numbers_too_wide_for_their_column_get_a_unit_suffix() {
 fn a_note_wraps_between_words() {
     let text = "one two three\n\nfour";
     assert_eq!(wrap(text, 7), ["one two", "three", "", "four"]);
+    assert_eq!(wrap("up to #6 (Fig. 2)", 15), ["up to #6", "(Fig. 2)"]);
     assert_eq!(wrap("", 7), Vec::<String>::new());
     assert!(wrap(&HOSTILE.repeat(3), 20).iter().all(|line| columns(line) <= 20));
 }

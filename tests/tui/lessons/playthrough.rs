@@ -51,8 +51,8 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         if page != Page::Introduction {
             window.sees(&format!("{} of {}", texts.told, texts.all));
         }
-        let why = window.layout().place(Pane::Why).map_or(4, |place| place.area.height);
-        assert!(why >= 3, "{}: Why has {why} lines:\n{}", play.name, window.shown());
+        let why = window.layout().place(Pane::Now).map_or(4, |place| place.area.height);
+        assert!(why >= 3, "{}: Now has {why} lines:\n{}", play.name, window.shown());
         let key = match page {
             Page::Question(place) => answer(&mut window, &statements[place].what, wrong),
             Page::Task(place) => {

@@ -194,7 +194,7 @@ fn a_long_range_is_summarised() {
     for part in line.lines() {
         window.line(part);
     }
-    window.sees_remark(1, "deleted #2-301").sees("x=4 and 296 more (#2-301)");
+    window.sees_remark(1, "deleted x=1, x=2, x=3, x=4 and 296 more (#2-301)");
 }
 
 /// The logs before and after each tick of random runs say which entries have gone, without the window's own records.

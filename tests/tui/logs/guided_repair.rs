@@ -164,7 +164,9 @@ fn all_servers_that_deleted_the_same_indexes_say_so() {
         .keys("H ssssss")
         .sees("s1 and s2 deleted city=paris and 2 more (#3-5)");
     for server in [1, 2] {
-        window.sees_remark(server, "deleted #3-5: term 1, not 2");
+        window
+            .sees_remark(server, "deleted city=paris and 2 more (#3-5)")
+            .sees("its #3 was from term 1, not 2");
     }
 }
 

@@ -338,7 +338,7 @@ fn n_plays_each_election_to_the_result_that_its_answer_gives() {
 #[test]
 fn now_describes_an_election_that_is_stepped_by_hand() {
     let mut window = with_logs("1 1 2 / 1 3 / 1");
-    window.keys("2 Enter s s s s s").sees("─ Now").sees("s1 deleted #2-3");
+    assert!(window.keys("2 Enter s s s s s").summary().contains("s1 deleted #2-3"));
     window.keys("n").sees("Can s2 win?");
     read_to_end(&mut window);
     window.sees("s2 wins");

@@ -95,7 +95,7 @@ fn the_offer_works_whichever_pane_has_the_focus() {
             window.sees(command);
         }
     }
-    conflict(5, 1, WORDS).keys("Tab Tab z").sees(" Why ").misses(" role ").misses(" Logs ");
+    conflict(5, 1, WORDS).keys("Tab Tab z").sees(" Now ").misses(" role ").misses(" Logs ");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! A log repair explains itself: the consistency check in the logs, the lines of Why, and the legend.
+//! A log repair explains itself: the consistency check in the logs, the lines of Now, and the legend.
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
@@ -101,7 +101,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_in_80_columns() {
         window.sees(line);
     }
     window.misses("nextIndex back").misses("cannot advance").misses("follows s1");
-    // A smaller window loses the oldest rows of Why, but keeps the check, the deletion and the newest reason.
+    // A smaller window loses the oldest rows of Now, but keeps the check, the deletion and the newest reason.
     let mut window = window.sized(80, 24);
     window.sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
     window.sees("s6 deleted #6-7. The leader's #6 was different");
@@ -132,7 +132,13 @@ fn appends_that_follow_each_other_are_not_a_repair() {
     // Until the first of them is lost.
     window.line("drop s1->s3 append").keys("Esc");
     assert_eq!(highlight(&mut window, 1), Some((3, Highlight::Subject)));
-    window.sees_remark(1, "nextIndex for s3 is 6");
+    window
+        .sees_remark(1, "nextIndex for s3 is 6")
+        .sees("prevLogIndex 3, prevLogTerm 1; s3 must check");
+    window.sees("x=4 at s1");
+    // The Clients pane takes the requests out of the client's line.
+    let mut large = TestWindow { app: window.app.clone(), size: (120, 40) };
+    assert_eq!(large.keys("K").shown().matches("s3 must check").count(), 1, "{}", large.shown());
     let checked = window.picture().comparison.map(|it| (it.receiver.0, it.index.0));
     assert_eq!(checked, Some((3, 3)));
 }
@@ -170,17 +176,13 @@ fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
         .sees("steps down as leader because s2 sent a higher term")
         .keys("/ rejects Enter n")
         .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
-    // At 80x24, Why has four lines: a change of role fills them, and a long reason loses its end.
-    for (height, rejection, jump) in [
-        (24, "but s1 has no #4", "jump back"),
-        (30, "s1 rejects s3's append: it has no #4", "jump back past #2"),
-    ] {
+    for height in [24, 30] {
         let mut window = pipelined_after(5, "").sized(80, height);
-        window.keys(keys).sees_remark(1, "has no #4").sees(rejection);
+        window.keys(keys).sees_remark(1, "has no #4").sees("s1 rejects s3's append: it has no #4");
         window.keys("ss").sees("s1 rejects 2 appends from s3; the last: #3 has term 1, not 2");
-        window.sees(&format!(
-            "s3 will check #1 if it hears this; a hint in the reply lets it {jump}"
-        ));
+        window.sees(
+            "s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2",
+        );
         window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
     }
 }

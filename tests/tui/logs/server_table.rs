@@ -186,7 +186,7 @@ fn the_leaders_pane_lists_every_follower() {
         ("elect s1; settle; snapshot s1; crash s2; transfer s1 s2", 250, 70),
     ] {
         let mut window = after(9, line).sized(width, height);
-        window.keys("1").sees("matchIndex").sees("currentTerm").sees("commitIndex");
+        window.keys("v v 1").sees("matchIndex").sees("currentTerm").sees("commitIndex");
         for follower in 2..=9 {
             window.sees(&format!("s{follower}  ━━━━━━━━━  1"));
         }

@@ -107,7 +107,11 @@ fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
     let mut window = diverged(9).sized(120, 30);
     assert_has(&mut window, Pane::Store, "s1 s2-9 applied #6 #8 city paris oslo");
     assert_has(&mut window, Pane::Store, "name alice alice");
-    assert_has(window.line("crash s9"), Pane::Store, "s1 s2-8 s9 applied #6 #8 ✗ city paris oslo");
+    assert_has(
+        window.line("crash s9"),
+        Pane::Store,
+        "s1 s2-8 s9 applied #6 #8 down city paris oslo",
+    );
 }
 
 #[test]
@@ -178,7 +182,7 @@ fn a_deletion_is_not_mistaken_for_the_new_entries_and_hides_neither_its_reason_n
         after(5, "elect s1; settle; split 12|345; submit s1 x=1 y=2; elect s3; settle");
     window.line("submit a=1 b=2 c=3 d=4; settle; heal; settle");
     for server in [1, 2] {
-        window.sees_remark(server, "deleted #2-3: term 1, not 2");
+        window.sees_remark(server, "deleted x=1 and y=2 (#2-3): term 1, not 2");
         assert_command(&mut window, server, "a=1");
     }
     window.sees("#2 was different.");
@@ -220,7 +224,7 @@ fn showing_only_the_logs_is_independent_of_the_zoom() {
     let text = "both act as leader";
     let mut window = diverged(3);
     window.keys("z V").sees(text).keys("z").misses(text).sees("city=oslo");
-    window.keys("Esc").sees(text).keys("z V").sees("─ Why ─");
+    window.keys("Esc").sees(text).keys("z V").sees("? help");
     window.app.ui.display.set_screen(Screen::PresenterLogs);
     window.misses(text).sees("city=oslo");
 }

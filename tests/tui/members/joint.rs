@@ -61,7 +61,8 @@ fn the_menu_and_n_replace_the_leader() {
 fn a_stuck_change_names_the_set_that_lacks_its_majority() {
     let mut window = after(3, STUCK).sized(200, 50);
     window.sees("old 3 of 3, new 1 of 3").sees("NO QUORUM").misses("minority");
-    let clients = pane_text(&mut window, Pane::Store);
+    let clients = pane_text(window.keys("K"), Pane::Store);
+    window.keys("K");
     assert!(clients.contains("stuck: no majority of the new voters"), "{}", window.shown());
     window.line("why s1").sees("needs 2 of the new voters");
     window.sees("1 more copy among the new voters");

@@ -9,8 +9,6 @@ mod unsafe_changes;
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after, with_stored_key};
-use crate::tui::store::pane_text;
-use granary::tui::state::Pane;
 
 /// A cluster at rest, which s1 leads.
 fn elected(servers: u64, is_pipelining: bool) -> TestWindow {
@@ -30,7 +28,7 @@ fn press_n_until_rest(window: &mut TestWindow) -> &mut TestWindow {
 }
 
 fn now_text(window: &mut TestWindow) -> String {
-    pane_text(window, Pane::Now)
+    window.summary()
 }
 
 /// Whether an entry with this text is in a server's row.

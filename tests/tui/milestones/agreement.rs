@@ -1,4 +1,4 @@
-//! In random runs, a caption agrees with the order of the events, with the rows, and with the Why pane.
+//! In random runs, a caption agrees with the order of the events, with the rows, and with the Now pane.
 
 use super::{act_at_random, bold_sentence, caption, random_window};
 use crate::support::effort::short_or_long;
@@ -101,13 +101,13 @@ fn check_rows(window: &mut TestWindow, bold: &str) -> bool {
     is_marked
 }
 
-/// Checks that the Why pane has its cursor on the event of the bold sentence.
+/// Checks that the Now pane has its cursor on the event of the bold sentence.
 fn check_why(window: &mut TestWindow, bold: &str) -> bool {
     let (servers, verbs) = parse(bold);
     window.keys("V");
     let (layout, frame) = (window.layout(), window.frame());
-    let why = layout.places.iter().find(|it| it.pane == Pane::Why);
-    let area = why.expect("the Why pane is shown").inner();
+    let why = layout.places.iter().find(|it| it.pane == Pane::Now);
+    let area = why.expect("the Now pane is shown").inner();
     let highlight = window.app.preferences.theme.row().bg;
     let cells = area.positions().map(|it| &frame[it]).filter(|it| Some(it.bg) == highlight);
     let row: String = cells.map(ratatui::buffer::Cell::symbol).collect();

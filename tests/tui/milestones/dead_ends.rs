@@ -3,7 +3,6 @@
 use super::{act_at_random, captions, pick, random_window};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
 use granary::cluster::{ClusterView, EventBuffer, NodeView, Step};
 use granary::rng::{Purpose, SeededRng};
@@ -42,7 +41,7 @@ fn offers(window: &mut TestWindow) -> Vec<String> {
         return Vec::new();
     };
     // An RPC has brackets of its own.
-    let last = now_lines(&window.frame()).pop().filter(|it| it.starts_with('['));
+    let last = window.summary_lines().pop().filter(|it| it.starts_with('['));
     let text = format!("{heading}{}", last.unwrap_or_default());
     let keycaps = text.split('[').skip(1).filter_map(|it| Some(it.split_once("] ")?.0));
     keycaps.map(|it| it.replace(" then ", " ")).collect()

@@ -79,8 +79,9 @@ fn only_the_row_of_the_selected_server_is_marked() {
             let mut window = after(servers, "elect s1; settle; crash s2").sized(width, height);
             for server in 1..=servers {
                 let rows = window.keys(&server.to_string()).rows();
-                let band = rows.band.expect("a server is selected");
-                let marked = rows.names().filter(|(_, name)| name.intersects(band));
+                let marker = rows.marker.expect("a server is selected");
+                let marked =
+                    rows.names().filter(|(_, name)| (name.x, name.y) == (marker.x + 1, marker.y));
                 assert_eq!(marked.map(|(id, _)| id).collect::<Vec<_>>(), [NodeId(server)]);
             }
         }

@@ -3,7 +3,6 @@
 mod never_blank;
 
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::Setup;
 use granary::ids::NodeId;
@@ -18,7 +17,7 @@ fn with_prevote(nodes: u64) -> TestWindow {
 }
 
 fn offers(window: &mut TestWindow) -> String {
-    now_lines(&window.frame()).pop().expect("Now is shown")
+    window.summary_lines().pop().expect("Now is shown")
 }
 
 /// Takes an offer of Now, or waits, until a write is deleted. Of the offers for an idle cluster, it takes each only once.
@@ -27,7 +26,7 @@ fn follow(window: &mut TestWindow) -> String {
     let mut taken = String::new();
     window.keys("space");
     for _ in 0..300 {
-        let lines = now_lines(&window.frame());
+        let lines = window.summary_lines();
         let line = lines.last().cloned().unwrap_or_default();
         let is_idle = line.starts_with("[c] write  ") && !lines.join(" ").contains("new write");
         let mut caps = line.split('[').filter_map(|offer| Some(offer.split_once(']')?.0));
@@ -69,11 +68,12 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
     for (width, height) in [(60, 20), (80, 24), (120, 40), (190, 50)] {
         let mut window = after(5, "tick 12").sized(width, height);
         window.sees("s2 asks for votes. It has 1 vote and needs 3 of 5: a majority.");
-        let why = window.layout().inner(Pane::Why);
+        let why = window.layout().inner(Pane::Now);
         window.pass_ticks(2);
         for _ in 0..30 {
-            window.sees("─ Now ─").pass_ticks(1);
-            assert_eq!(window.layout().inner(Pane::Why), why);
+            assert!(window.layout().has_summary());
+            window.pass_ticks(1);
+            assert_eq!(window.layout().inner(Pane::Now), why);
         }
         window.sees(
             "s2 leads term 1, and all servers agree. Its heartbeats restart the election timers.",
@@ -120,13 +120,13 @@ fn with_a_rule_off_or_unsettled_members_it_names_the_leader_and_the_candidates()
     for fault in ["break majority", "isolate s3; add s4; tick 5", "remove s3"] {
         let mut window = after(3, "elect s1; settle");
         window.line(fault).line("settle");
-        let text = now_lines(&window.frame()).join(" ");
+        let text = window.summary_lines().join(" ");
         assert!(text.contains("s1 acts as leader."), "{text}");
-        let text = now_lines(&window.line("crash s1").frame()).join(" ");
+        let text = window.line("crash s1").summary_lines().join(" ");
         assert!(text.contains("There is no leader."), "{text}");
     }
     let mut window = after(4, "break one-vote-per-term; elect s2");
-    assert!(now_lines(&window.frame()).join(" ").contains("s2 is a candidate in term 1."));
+    assert!(window.summary_lines().join(" ").contains("s2 is a candidate in term 1."));
 }
 
 #[test]
@@ -138,12 +138,15 @@ fn without_election_timers_it_does_not_speak_of_them() {
 
 #[test]
 fn it_is_absent_where_it_would_be_in_the_way() {
-    after(5, "tick 20").sees("─ Now ─").line("be s1").misses("─ Now ─");
-    after(5, "tick 20").keys("space +").sees("─ Now ─").keys("+").misses("─ Now ─");
-    after(9, "tick 20").sized(60, 20).misses("─ Now ─");
+    let has_summary = |window: &mut TestWindow| window.layout().has_summary();
+    let mut window = after(5, "tick 20");
+    assert!(has_summary(&mut window) && !has_summary(window.line("be s1")));
+    let mut window = after(5, "tick 20");
+    assert!(has_summary(window.keys("space +")) && !has_summary(window.keys("+")));
+    assert!(!has_summary(&mut after(9, "tick 20").sized(60, 20)));
     let mut lesson = TestWindow::shipped("lessons/first-election");
     for _ in 0..18 {
-        lesson.keys("PgDn").misses("─ Now ─");
+        assert!(!has_summary(lesson.keys("PgDn")));
     }
 }
 
@@ -221,9 +224,9 @@ fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
     for (width, height) in [(60, 20), (80, 24), (120, 40)] {
         for (fault, sentence) in faults {
             let mut window = after(5, "tick 20").sized(width, height);
-            let why = window.layout().inner(Pane::Why);
+            let why = window.layout().inner(Pane::Now);
             window.line(fault).sees(sentence);
-            assert_eq!(window.layout().inner(Pane::Why), why, "{fault}");
+            assert_eq!(window.layout().inner(Pane::Now), why, "{fault}");
         }
     }
     let mut window = after(5, "tick 20");
@@ -359,7 +362,7 @@ fn a_write_that_all_have_is_no_longer_being_copied() {
     after(3, "elect s1; settle; submit x=5")
         .sees("s1 copies x=5 to the others.")
         .keys("s")
-        .sees("s1 has copied x=5 to 2 other servers. It commits the entry once");
+        .sees("s1 has copied x=5 to 2 other servers. It commits once it knows");
 }
 
 #[test]
@@ -421,7 +424,7 @@ fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_t
 
 /// The sentences and the offers.
 fn now(window: &mut TestWindow) -> [String; 2] {
-    let mut lines = now_lines(&window.frame());
+    let mut lines = window.summary_lines();
     let offers = lines.pop().expect("Now is shown");
     [lines.join(" ").trim().to_owned(), offers]
 }
@@ -509,11 +512,7 @@ fn now_names_both_leaders() {
             ("crash s3", "There are 2 leaders: s1 and s5."),
         ] {
             let mut window = after(5, split).sized(width, height);
-            let rows = now_lines(&window.line(line).frame());
-            // In a wide window, another pane follows on the same rows.
-            let lines: Vec<_> =
-                rows.iter().filter_map(|row| row.split('│').next()).map(str::trim).collect();
-            assert!(lines.join(" ").contains(words), "{}", window.shown());
+            assert!(window.line(line).summary().contains(words), "{}", window.shown());
         }
     }
 }

@@ -52,9 +52,9 @@ const ACTIONS: [&str; 16] = [
     "RECOVERY; tick 40",
 ];
 
-/// The start of the first line below Now's heading, if the frame has that pane.
+/// The start of the first line below Now's heading, if the frame has a summary.
 fn first_line(window: &mut TestWindow) -> Option<String> {
-    window.shown().contains("─ Now ─").then(|| {
+    window.layout().has_summary().then(|| {
         let ((left, heading), frame) = (window.position_of("─ Now ─"), window.frame());
         (left..frame.area.width.min(left + 28)).map(|x| frame[(x, heading + 1)].symbol()).collect()
     })

@@ -272,7 +272,7 @@ fn too_many_rows_scroll_just_far_enough_to_show_the_selected_one() {
         let names: Vec<_> = rows.names().map(|(server, area)| (server.0, area.y)).collect();
         let first = selected.max(4) - 3;
         assert_eq!(names, (first..).zip(1..=4).collect::<Vec<_>>());
-        assert_eq!(rows.band.map(|band| band.y), Some(line_of(&rows, NodeId(selected))));
+        assert_eq!(rows.marker.map(|marker| marker.y), Some(line_of(&rows, NodeId(selected))));
     }
 }
 

@@ -133,10 +133,43 @@ fn a_stale_leader_is_described_as_an_observer_sees_it() {
 }
 
 #[test]
-fn no_number_of_copies_is_said_to_commit_an_entry_from_an_earlier_term() {
+fn a_leader_counts_the_copies_of_an_entry_of_its_own_term() {
     let mut window = after(3, &["elect s1; settle; crash s1; restart s1; elect s1; tick 2"]);
     let remark = remarks(&sketch(&mut window, (120, 30)), 1);
-    assert!(remark.contains("copy of #1 from term 1") && !remark.contains("needs"), "{remark}");
+    assert!(remark.contains("copy of #2, needs 2"), "{remark}");
+}
+
+#[test]
+fn no_number_of_copies_is_said_to_commit_an_entry_from_an_earlier_term() {
+    let mut window = TestWindow::playing("cluster 3; set noop off; preset all term=2 log=[1 2]");
+    window.line("elect s1; tick 2");
+    let remark = remarks(&sketch(&mut window, (120, 30)), 1);
+    assert!(remark.contains(" of #2 from term 2") && !remark.contains("needs"), "{remark}");
+}
+
+#[test]
+fn a_voter_says_whom_it_voted_for_while_a_rival_campaigns() {
+    let run = "crash s1; elect s5; settle; crash s5; restart s1; elect s1";
+    after(5, &[run]).sees_remark(3, "voted for s5");
+}
+
+#[test]
+fn a_duplicate_has_an_arrowhead_of_its_own() {
+    let mut window = after(3, &["elect s1; settle; submit tea=mint; dup s1->s2 append"]);
+    let parts = window.rows().labels.into_iter().filter(|it| matches!(it.part, Part::Message(_)));
+    assert_eq!(parts.count(), 3, "{}", window.shown());
+}
+
+#[test]
+fn a_cut_names_its_other_end_if_there_are_several_speakers() {
+    let mut window = after(5, &["elect s1; elect s3; cut s2->s1"]).sized(120, 30);
+    assert!(window.text_of(Part::Fault(NodeId(2))).ends_with(" s1"), "{}", window.shown());
+}
+
+#[test]
+fn the_index_that_a_short_log_needs_next_has_a_column() {
+    let run = "elect s1; settle; isolate s3; submit a=1; submit b=2; settle; tick 6; snapshot s1; snapshot s2";
+    assert!(after(3, &[run]).rows().columns.iter().any(|it| it.indexes.contains(&Index(2))));
 }
 
 #[test]
@@ -185,12 +218,15 @@ fn a_failed_check_marks_both_entries_and_gives_the_terms() {
 }
 
 #[test]
-fn a_deletion_is_grey_and_gives_its_cause() {
+fn a_deletion_is_no_alert_and_gives_its_cause_where_that_fits() {
     let mut window = after(5, &[WRITTEN, SPLIT, "heal; tick 9"]);
-    let sketch = sketch(&mut window, (80, 24));
-    let remark = remarks(&sketch, 1);
-    assert!(remark.contains("deleted fruit=fig (#4): term 1, not 2"), "{remark}");
-    assert!(sketch.rows.labels.iter().all(|label| label.ink != Ink::Alert));
+    for (width, ending) in [(80, "(#4)"), (120, "(#4): term 1, not 2")] {
+        let sketch = sketch(&mut window, (width, 30));
+        let remark = remarks(&sketch, 1);
+        assert!(remark.contains(&format!("deleted fruit=fig {ending}")), "{remark}");
+        assert!(sketch.rows.labels.iter().all(|label| label.ink != Ink::Alert));
+    }
+    window.sees("their #4 was from term 1, not 2");
 }
 
 #[test]
@@ -219,4 +255,32 @@ fn a_link_between_followers_has_its_fault_on_the_ring_and_in_the_top_line() {
     assert_eq!(text_of(&sketch.rows, is_fault), "");
     assert!(text_of(sketch.ring.as_ref().expect("it fits"), is_fault).contains("cut"));
     assert!(text_of(&sketch.status, |part| part == Part::Notice).contains("cut s1-s4"));
+}
+
+#[test]
+fn the_messages_beside_a_chosen_one_are_grey() {
+    let rows = after(3, &["elect s1"]).keys("Tab").rows();
+    let messages = rows.labels.iter().filter(|it| matches!(it.part, Part::Message(_)));
+    assert_eq!(messages.map(|it| it.ink).collect::<Vec<_>>(), [Ink::Subject, Ink::Label]);
+}
+
+#[test]
+fn a_deleted_command_is_named_below_its_column() {
+    let run = "elect s1; settle; submit room=library; submit host=Marta; submit day=Friday; settle; split 12|345; \
+               submit s1 snack=crisps; settle; elect s3; settle; submit s3 snack=grapes; settle; heal; heartbeat s3; settle";
+    let rows = after(5, &[run]).sized(100, 30).rows();
+    let column =
+        rows.columns.iter().find(|it| it.indexes.contains(&Index(5))).expect("it is shown");
+    let names: Vec<_> = rows.labels.iter().filter(|it| it.ink == Ink::Struck).collect();
+    assert_eq!(names.len(), 2);
+    assert!(
+        names.iter().all(|it| it.text.contains("snack=crisps") && it.area.x > column.x),
+        "{names:?}"
+    );
+}
+
+#[test]
+fn a_server_that_is_cut_off_alone_says_so_on_its_branch() {
+    let mut window = after(7, &["elect s1; settle; isolate s4"]);
+    assert!(window.text_of(Part::Fault(NodeId(4))).ends_with("no link"), "{}", window.shown());
 }

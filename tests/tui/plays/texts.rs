@@ -34,6 +34,6 @@ fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
 fn a_text_leaves_the_rows_and_why_in_view() {
     for size in [(80, 24), (120, 40), (160, 30)] {
         let mut window = TestWindow::shipped("figure-8").sized(size.0, size.1);
-        window.sees("Figure 8").assert_status(5, "follower 0").sees("Why");
+        window.sees("Figure 8").assert_status(5, "follower 0").sees("─ Now ─");
     }
 }

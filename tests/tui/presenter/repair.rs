@@ -72,14 +72,15 @@ fn a_long_deletion_names_its_first_command_and_counts_the_others() {
 }
 
 #[test]
-fn a_long_conflict_shows_its_first_command_and_the_zoom_shows_the_others() {
+fn a_long_conflict_shows_the_first_command_of_each_side() {
     let mut window = TestWindow::of(5);
     window.keys("1 t s s s s s s c exam=monday Enter s s s s s s");
     window.keys("i c room=attic Enter c quiz=never Enter s s 2 t s s s s s s");
     window
         .keys("c room=cellar Enter c snack=pretzel Enter s s s s s s 3 t s s s s s s s s H 1 J J");
     window.sees("room=attic").sees("nextIndex 6 → 5").sees("[z] full logs");
-    window.keys("z").sees("quiz=never").sees("room=cellar");
+    window.sees("quiz=never").sees("room=cellar");
+    window.keys("z").sees("snack=pretzel");
     window.keys("z J").sees_remark(1, "deleted room=attic and quiz=never");
 }
 

@@ -2,6 +2,7 @@
 
 use super::{HELP_KEY, cases, stored_values};
 use crate::support::lectures::lecture_names;
+use crate::support::look::ClockState;
 use crate::support::loops::LoopGuard;
 use crate::support::window::scenarios::after;
 use crate::support::window::{TestWindow, blank_app};
@@ -238,4 +239,11 @@ fn a_resumed_run_shows_the_store_pane_again() {
     let mut again = TestWindow::at(simulation).sized(80, 24);
     let shown = window.sized(80, 24).shown();
     assert_eq!(again.shown(), shown);
+}
+
+#[test]
+fn it_shows_the_clock_only_while_time_runs_or_after_going_back() {
+    let mut window = after(3, "tick 20; crash s3");
+    window.sees("tick 20").keys("V").misses("tick 20");
+    window.keys("space").sees("tick 20").keys("space b").sees(ClockState::InPast.label());
 }

@@ -1,7 +1,6 @@
 //! Commands that take time: an alarm ends them, and `until` waits for what has not happened yet.
 
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::{assert_is_reproduced, write_session};
 use granary::cluster::NodeView;
@@ -110,7 +109,7 @@ fn a_delivery_after_an_alarm_within_a_tick_describes_the_message_that_it_deliver
     let in_flight = window.view().flight_count();
     window.keys("4 < 2");
     assert_eq!(window.status_line(), "delivered the vote request from s2 to s4");
-    let now = now_lines(&window.frame());
+    let now = window.summary_lines();
     assert!(now.iter().any(|line| line.contains("s4 votes for s2")), "{}", window.shown());
     // The reply has taken the place of the request.
     assert_eq!(window.view().flight_count(), in_flight);

@@ -165,7 +165,7 @@ fn search_finds_words_in_the_feed_and_the_store() {
     assert!(!window.app.ui.causes.follows_newest());
     window.keys("/ nowhere Enter").sees("no match for nowhere").keys("Esc");
     let mut window = window.sized(200, 60);
-    window.keys("Tab Tab / pear Enter");
+    window.keys("Tab / pear Enter");
     assert_eq!(window.focused_pane(), Pane::Store);
     assert_eq!(window.app.ui.pane_scroll(window.focused_pane()).cursor, 1);
 }

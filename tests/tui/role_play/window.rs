@@ -222,7 +222,7 @@ fn the_lesson_hides_the_other_servers_between_questions_too() {
             assert_eq!(window.entries_of(server), [], "{}", window.shown());
             assert_eq!(window.text_of(Part::Remark(NodeId(server))), "", "{}", window.shown());
         }
-        assert_eq!(window.layout().place(Pane::Why).map(|it| it.area), None, "{}", window.shown());
+        assert_eq!(window.layout().place(Pane::Now).map(|it| it.area), None, "{}", window.shown());
         texts += usize::from(stage(&window) == Some(RolePlayStage::Free));
         window.keys("PgDn");
     }

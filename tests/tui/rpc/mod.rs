@@ -5,6 +5,7 @@ mod random;
 mod requests;
 
 use crate::support::window::TestWindow;
+use granary::tui::state::Pane;
 use granary::tui::toolkit::theme::{Palette, Theme};
 
 /// s1 leads term 4. s2 has three entries in conflict with it, and s3 has a short log.
@@ -16,16 +17,10 @@ fn window(header: &str) -> TestWindow {
     TestWindow::at(granary::session::Simulation::new(play.setup))
 }
 
-/// The lines of Now, with single spaces. Empty if Now is not shown.
+/// The lines of the summary, with single spaces. Empty if there is none.
 fn now(window: &mut TestWindow) -> Vec<String> {
-    let area = window.layout().completions;
-    let frame = window.frame();
-    let line = |y| {
-        let text: String = (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
-        text.split_whitespace().collect::<Vec<_>>().join(" ")
-    };
-    let lines = (area.top()..area.bottom()).map(line).take_while(|line| !line.contains(" Why "));
-    lines.skip(1).filter(|line| !line.is_empty()).collect()
+    let lines = window.summary_lines().into_iter().filter(|line| !line.is_empty());
+    lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }
 
 /// Presses `e` until Now has these words.
@@ -107,16 +102,16 @@ fn a_repair_is_followed_with_one_key() {
 }
 
 #[test]
-fn why_stays_in_place_while_stepping_and_going_back_shows_the_same() {
+fn the_events_stay_in_place_while_stepping_and_going_back_shows_the_same() {
     for (nodes, width, height) in [(3, 60, 20), (9, 80, 24), (5, 120, 30), (7, 120, 36)] {
         let mut window = TestWindow::of(nodes).sized(width, height);
         window.line("set sync 1; tick 200; crash leader; restart all").keys("2 t");
         step_to(&mut window, "lastLogIndex");
-        let why = window.position_of("─ Why");
+        let events = window.layout().inner(Pane::Now);
         let mut steps = Vec::new();
         for _ in 0..40 {
             steps.push(now(&mut window));
-            assert_eq!(window.keys("e").position_of("─ Why"), why);
+            assert_eq!(window.keys("e").layout().inner(Pane::Now), events);
         }
         for lines in steps.iter().rev() {
             assert_eq!(&now(window.keys("E")), lines);

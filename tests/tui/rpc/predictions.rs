@@ -57,7 +57,7 @@ fn check_delivery(window: &mut TestWindow) -> Option<String> {
     let words = StepWords::of(view.row_context(), &row, &step, u16::MAX);
     let mut confirmed = expected;
     for text in [words.what.clone(), words.reason()] {
-        // The Why pane cites the paper at the first use of these features.
+        // The Now pane cites the paper at the first use of these features.
         let uncited = |it: &str| it.replace(" (§8)", "").replace(" in one jump (end of §5.3)", "");
         assert!(uncited(&sheet).contains(&uncited(&text)), "no `{text}` in: {sheet}");
         confirmed += &text;

@@ -1,13 +1,12 @@
 //! Stepping through a client's request: where `e` goes first, what a reply does for a read, and what `d` offers.
 
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::tui::features::presenter;
 
 fn now(window: &mut TestWindow) -> String {
-    now_lines(&window.frame()).join(" ")
+    window.summary_lines().join(" ")
 }
 
 /// s1 leads, and `ticks` more have passed, so that heartbeats or their replies may be in flight.

@@ -125,7 +125,7 @@ fn random_frames_tell_lookalikes_apart() {
             let (layout, mut frame) = (window.layout(), window.frame());
             // A sentence that is cut off at the end of its pane may end anywhere.
             if !window.app.ui.display.presents() {
-                wipe(layout.inner(Pane::Why), &mut frame);
+                wipe(layout.inner(Pane::Now), &mut frame);
             }
             // The Server pane wraps a long value, and a part of it may fit other values too.
             let server_pane = layout.inner(Pane::Server);

@@ -7,14 +7,14 @@ use granary::tui::state::Pane;
 #[test]
 fn the_store_pane_shows_a_live_servers_keys_if_the_selected_one_is_down() {
     let mut window = after(3, "elect s1; settle; submit set x 5; settle; crash s1");
-    window.keys("1 K").sees("applied ✗ #2 #2");
+    window.keys("1 K").sees("applied down #2 #2");
     let shown = window.shown();
     let mut rows = shown.lines().skip_while(|row| !row.contains("applied"));
     let (applied, values) = (rows.next().unwrap(), rows.next().unwrap());
     let cells = applied.chars().zip(values.chars());
     let cells = cells.skip_while(|cell| *cell != ('a', 'x'));
-    let columns: Vec<_> = cells.filter(|(above, _)| "✗#".contains(*above)).collect();
-    assert_eq!(columns, [('✗', ' '), ('#', '5'), ('#', '5')], "\n{shown}");
+    let columns: Vec<_> = cells.filter(|(above, _)| "w#".contains(*above)).collect();
+    assert_eq!(columns, [('w', ' '), ('#', '5'), ('#', '5')], "\n{shown}");
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn clients_and_store_are_one_key_away_at_every_size() {
         window.keys("Esc");
         assert_eq!(window.focused_pane(), Pane::Logs);
         if size.0 < 200 {
-            window.misses("─ Clients ─").sees("Why");
+            window.misses("─ Clients ─").sees("─ Now ─");
         }
     }
 }
@@ -44,7 +44,7 @@ fn clients_and_store_are_one_key_away_at_every_size() {
 #[test]
 fn the_store_pane_replaces_details_and_appears_below_a_text() {
     let mut window = after(5, "elect s1; settle; submit set x 5; settle");
-    window.keys("Enter K").sees("─ Clients ─").misses("Figure 2").keys("K").sees("Why");
+    window.keys("Enter K").sees("─ Clients ─").misses("Figure 2").keys("K").sees("─ Now ─");
     window.line("note \"look here\"").keys("K").sees("look here").sees("─ Clients ─");
 }
 

@@ -193,9 +193,9 @@ impl<'a> Reader<'a> {
         let expected = match indexes.first().zip(indexes.last()) {
             None => "x".to_owned(),
             Some((low, high)) if low == high => format!("#{low}"),
-            Some((low, high)) => format!("#{low}-{high}"),
+            Some((low, _)) => format!("#{low}+"),
         };
-        assert_eq!(shown.replace('✗', "x"), expected, "\n{}", self.screen);
+        assert_eq!(shown.replace('✗', "x").replace("down", "x"), expected, "\n{}", self.screen);
     }
 
     fn labelled_rows(&self, rows: &[Cells]) -> Vec<(String, Vec<(u64, String)>)> {

@@ -19,7 +19,7 @@ fn a_removed_server_does_not_differ() {
     let mut window = after(3, &format!("{WRITE}; remove s1 s3; settle; submit x=2; settle"));
     assert_store(&mut window, "1 key", "#4 #4 ○#2", "2 2 1");
     window.keys("3 K").misses("differ").sees("applied #4 #4 ○#2").sees("x 2 2 1").keys("K");
-    assert_store(window.line("crash s3"), "1 key", "#4 #4 ✗", "2 2");
+    assert_store(window.line("crash s3"), "1 key", "#4 #4 down", "2 2");
     assert_store(window.line("restart s3; tick 3"), "1 key", "#4 #4 ○#0", "2 2 ·");
 }
 

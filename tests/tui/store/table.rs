@@ -166,7 +166,7 @@ fn a_long_value_is_cut_with_a_mark_and_a_control_character_is_escaped() {
 #[test]
 fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
     let mut window = after(3, "elect s1; settle; submit x=5; settle; crash s2");
-    assert_eq!(store_lines(&mut window)[2..], ["applied #2 ✗ #2", "x 5 5"]);
+    assert_eq!(store_lines(&mut window)[2..], ["applied #2 down #2", "x 5 5"]);
     assert_eq!(store_lines(window.line("restart s2"))[2..], ["applied #2 #0 #2", "x 5 · 5"]);
     assert_eq!(store_lines(window.line("tick 5"))[2..], ["applied #2 #2 #2", "x 5 5 5"]);
     let table = pane_text(window.line("crash all"), Pane::Store);
@@ -252,4 +252,16 @@ fn the_heading_also_counts_the_hidden_keys_that_differ() {
     let lines = store_lines(window.line("settle"));
     assert_eq!(lines[0], "Store 9 keys, 9 differ");
     assert!(lines[1].starts_with("+3 keys "), "{lines:?}");
+}
+
+#[test]
+fn a_written_key_is_not_hidden_by_the_keys_of_a_preset() {
+    let mut window = TestWindow::playing("cluster 3; preset all term=1 log=[1x9] commit=9");
+    window.line("elect s1; settle; submit tea=mint; submit zoo=open; settle; tick 9");
+    let table = pane_text(&mut window, Pane::Store);
+    assert!(
+        ["tea", "zoo", "+9"].iter().all(|it| table.contains(it)) && !table.contains("k1"),
+        "{table}"
+    );
+    window.keys("K").sees("k1 ");
 }

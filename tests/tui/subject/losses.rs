@@ -1,7 +1,7 @@
 //! A lost message is the subject of its frame, and so is a message that the user chooses.
 
 use super::random::{ACTIONS, pick, random_window, sending};
-use super::reader::{Subject, marks, now, selected_row, subject};
+use super::reader::{Subject, marks, selected_row, subject};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{SIZES, after};
@@ -52,7 +52,7 @@ fn first_event(
 /// Compares what Now predicts with a copy of the run. Returns whether it predicts anything.
 #[track_caller]
 fn check_prediction(window: &mut TestWindow, requester: u64, peer: u64) -> bool {
-    let text = now(window);
+    let text = window.summary();
     let words: Vec<_> = text.split(' ').collect();
     let count = words.windows(3).rev().find_map(|it| {
         let is_duration = ["in", "next"].contains(&it[0]) && it[2].starts_with("tick");
@@ -97,7 +97,7 @@ fn assert_panes_show_one_of(window: &mut TestWindow, losses: &[&ClusterEvent]) -
         Loss::Down => format!("s{to} is down"),
         _ => "this network loses messages by chance".to_owned(),
     };
-    let text = now(window);
+    let text = window.summary();
     assert!(text.contains(&format!("s{from} → s{to} ")), "{shown}");
     assert!(text.contains(&format!("lost because {reason}")), "{shown}");
 
@@ -163,21 +163,21 @@ fn a_dropped_request_says_when_it_is_sent_again() {
     let mut window = TestWindow::of(5);
     window.keys(RIVALS).keys("3 d d Esc d d").sees("dropped the vote request from s4 to s3");
     window.sees("s4 → s3 RequestVote");
-    assert!(now(&mut window).contains("if only time passes, s4 sends it again in 3 ticks"));
+    assert!(window.summary().contains("if only time passes, s4 sends it again in 3 ticks"));
     assert_eq!(subject(&mut window), Some(lost(4, 3, "vote?")));
     window.keys("V").sees("lost because you dropped it").sees("if only time passes, s4 sends");
     window.sees("again in 3 ticks");
 
     let mut window = after(3, "elect s2; settle; submit pear=ripe");
     window.keys("3 d d").sees("s2 → s3 AppendEntries");
-    assert!(now(&mut window).contains("if only time passes, s2 sends #2 to s3 again in"));
+    assert!(window.summary().contains("if only time passes, s2 sends #2 to s3 again in"));
 }
 
 #[test]
 fn a_loss_does_not_reveal_who_wins_the_election() {
     // s1 would lose the first election, and win the second.
     for keys in [RIVALS, "1 t"] {
-        let text = now(TestWindow::of(5).sized(120, 40).keys(keys).keys("3 d d"));
+        let text = TestWindow::of(5).sized(120, 40).keys(keys).keys("3 d d").summary();
         assert!(text.trim_end().ends_with("lost because you dropped it"), "{text}");
     }
 }

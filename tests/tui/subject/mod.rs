@@ -1,4 +1,4 @@
-//! A frame has one subject, and the wires, the logs, Now and Why all show that one.
+//! A frame has one subject, and the wires, the logs, the summary and the events all show that one.
 
 mod losses;
 mod pages;

@@ -1,6 +1,6 @@
 //! Steps through random runs with `e` and `J`, and compares every pane with the message that was really delivered.
 
-use super::reader::{Subject, marks, now, selected_row, selected_tick, subject};
+use super::reader::{Subject, marks, selected_row, selected_tick, subject};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
@@ -158,7 +158,7 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     }
 
     // With nine servers at 80x24, Now has room for the decision but not for the title.
-    let now = now(window);
+    let now = window.summary();
     let is_cramped = window.size == (80, 24) && window.view().node_count() == 9;
     let has_title = now.contains(&format!("s{from} → s{to} "));
     let names_other_link = now.replace(&format!("s{to} → s{from} "), "").contains(" → s");
@@ -214,7 +214,7 @@ fn every_pane_shows_the_message_that_a_step_delivered() {
             kinds.insert(delivery.summary.kind().name());
 
             let layout = window.layout();
-            let current = [Pane::Logs, Pane::Why].map(|pane| layout.inner(pane));
+            let current = [Pane::Logs, Pane::Now].map(|pane| layout.inner(pane));
             assert_eq!(*areas.get_or_insert(current), current, "\n{}", window.shown());
         }
     }

@@ -67,27 +67,18 @@ pub fn marks(window: &mut TestWindow) -> Vec<(u64, u64)> {
     marks
 }
 
-/// The text of Now, as one line.
-pub fn now(window: &mut TestWindow) -> String {
-    let area = window.layout().completions;
-    let frame = window.frame();
-    let text = |row: Rect| row.positions().map(|cell| frame[cell].symbol()).collect::<String>();
-    let lines = area.rows().map(text).take_while(|line| !line.contains(" Why ")).skip(1);
-    lines.collect::<Vec<_>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
-/// The text of the row that the Why pane has selected.
+/// The text of the row that the Now pane has selected.
 pub fn selected_row(window: &mut TestWindow) -> String {
-    let area = window.layout().inner(Pane::Why);
+    let area = window.layout().inner(Pane::Now);
     let frame = window.frame();
     let selected = area.positions().filter(|it| Some(frame[*it].bg) == Theme::default().row().bg);
     let text: String = selected.map(|cell| frame[cell].symbol()).collect();
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The tick of the row that the Why pane has selected. Only the first row of each tick shows it.
+/// The tick of the row that the Now pane has selected. Only the first row of each tick shows it.
 pub fn selected_tick(window: &mut TestWindow) -> Option<u64> {
-    let area = window.layout().inner(Pane::Why);
+    let area = window.layout().inner(Pane::Now);
     let frame = window.frame();
     let is_selected =
         |row: &Rect| row.positions().any(|it| Some(frame[it].bg) == Theme::default().row().bg);

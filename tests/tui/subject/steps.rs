@@ -143,7 +143,7 @@ fn selecting_a_message_after_a_step_moves_no_pane() {
         let mut window = TestWindow::of(4).sized(width, height);
         let areas = |window: &mut TestWindow| {
             window.app.ui.status.clear();
-            [Pane::Why, Pane::Logs].map(|pane| window.layout().inner(pane))
+            [Pane::Now, Pane::Logs].map(|pane| window.layout().inner(pane))
         };
         let before = areas(window.keys("2 t e"));
         assert_eq!(areas(window.keys("Tab")), before, "{}", window.shown());

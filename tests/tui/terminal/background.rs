@@ -133,7 +133,8 @@ fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
 #[test]
 fn no_fill_has_the_grey_of_the_reported_background() {
     let uses_fill = |reply, index| {
-        colours(&open_with_reply(reply, &[], &[])).contains(&format!("48;5;{index}"))
+        colours(&open_with_reply(reply, &["--do", "elect s1"], &[]))
+            .contains(&format!("48;5;{index}"))
     };
     assert!(uses_fill(b"\x1b]11;rgb:00/00/00\x07\x1b[?62;22c", 235));
     assert!(!uses_fill(b"\x1b]11;rgb:2323/2626/2727\x07\x1b[?62;22c", 235));

@@ -137,7 +137,11 @@ fn a_play_from_the_prompt_reloads_in_the_presenter_view_and_spares_a_typed_line(
     // Give the window time to reload, which it must not do yet. Any longer pause works too.
     editor.save(&PLAY.replace("Ash", "Aspen")).pty.read_for(std::time::Duration::from_secs(1));
     editor.press("sh").sees(&[":crash"]).press("\x1b").sees(&["Aspen.", "reloaded"]);
-    assert!(!editor.pty.shown().contains("─ Why "), "it still presents:\n{}", editor.pty.shown());
+    assert!(
+        !editor.pty.shown().contains(ClockState::Paused.label()),
+        "it still presents:\n{}",
+        editor.pty.shown()
+    );
 }
 
 #[test]

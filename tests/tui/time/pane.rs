@@ -32,7 +32,7 @@ fn the_time_pane_is_shown_by_default_only_on_large_screens_and_v_cycles_the_diag
 #[test]
 fn the_time_pane_labels_a_request_with_its_command() {
     let window = after(5, "elect s1; settle; tick 5; submit set x 5; tick 9");
-    window.sized(180, 50).sees("━ set x=5");
+    window.sized(180, 50).keys("v v").sees("━ set x=5");
 }
 
 #[test]

@@ -29,6 +29,7 @@ fn path_independent_frame(window: &mut TestWindow) -> String {
     window.app.ui.selection.focus_pane(granary::tui::state::Pane::Store);
     let (rows, mut frame) = (window.rows(), window.frame());
     let store_area = window.layout().inner(granary::tui::state::Pane::Store);
+    let summary = window.layout().summary();
     window.app.ui = ui;
     window.size = size;
     // The wires show recently lost messages.
@@ -46,10 +47,10 @@ fn path_independent_frame(window: &mut TestWindow) -> String {
     // What follows a loss is predicted only while no recorded action lies ahead, and the prediction displaces other rows of
     // Now. So only the message's name and the reason are compared.
     let row_of = |words: &str| lines.iter().position(|line| line.contains(words));
-    if let (Some(now), Some(loss), Some(why)) =
-        (row_of("─ Now ─"), row_of(" lost because"), row_of("─ Why ─"))
-    {
-        lines.drain(loss + 1..why);
+
+    if let Some(loss) = row_of(" lost because").filter(|row| *row < summary.bottom().into()) {
+        let now = usize::from(summary.y) - 1;
+        lines.drain(loss + 1..summary.bottom().into());
         let name = (now + 1..loss).rfind(|row| lines[*row].contains(" → s")).expect("it is named");
         lines.drain(name + 1..loss);
         lines.drain(now + 1..name);

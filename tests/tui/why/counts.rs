@@ -1,4 +1,4 @@
-//! The counts in the rows of Why, and the rows that it leaves out.
+//! The counts in the rows of Now, and the rows that it leaves out.
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};

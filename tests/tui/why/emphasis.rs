@@ -1,4 +1,4 @@
-//! The Why pane has one bold sentence. The newest milestone is bright, and what is older is dim.
+//! The Now pane has one bold sentence. The newest milestone is bright, and what is older is dim.
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
@@ -8,7 +8,7 @@ use ratatui::style::Modifier;
 
 /// The dim, the bright and the bold text of the pane.
 fn shades(window: &mut TestWindow) -> [String; 3] {
-    let area = window.layout().inner(Pane::Why);
+    let area = window.layout().inner(Pane::Now);
     // The ticks have no column until the clock has run.
     let margin = if window.view().now().0 == 0 { 2 } else { 6 };
     let frame = window.frame();
@@ -65,7 +65,7 @@ fn the_main_sentence_is_whole_and_bold_in_a_pane_of_four_rows() {
     let mut window = after(5, "tick 20");
     let height = (12..24).find(|height| {
         window.size = (80, *height);
-        window.layout().inner(Pane::Why).height == 4
+        window.layout().inner(Pane::Now).height == 4
     });
     assert!(height.is_some());
     for (keys, sentence) in [

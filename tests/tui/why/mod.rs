@@ -1,4 +1,4 @@
-//! The Why pane, and the answers to questions about a run.
+//! The Now pane, and the answers to questions about a run.
 
 mod answers;
 mod clocks;

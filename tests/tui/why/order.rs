@@ -1,4 +1,4 @@
-//! Merging the rows of Why never changes the order of events that depend on each other.
+//! Merging the rows of events never changes the order of events that depend on each other.
 
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;

@@ -1,4 +1,4 @@
-//! The Why pane: following causes, questions about the selection, and filtering and folding of the feed.
+//! The Now pane: following causes, questions about the selection, and filtering and folding of the feed.
 
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::open_answers;
@@ -36,19 +36,19 @@ fn focus(window: &mut TestWindow, pane: Pane) {
     panic!("there is no way to that pane");
 }
 
-/// The number of rows in Why, visible or not.
-fn rows_of_why(window: &mut TestWindow) -> usize {
+/// The number of rows in Now, visible or not.
+fn event_rows(window: &mut TestWindow) -> usize {
     let layout = window.layout();
-    window.app.view().pane_extent(Pane::Why, &layout).count
+    window.app.view().pane_extent(Pane::Now, &layout).count
 }
 
 #[test]
 fn bracket_keys_follow_causes_back_and_forth() {
     let mut window = committed();
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     window.line("filter commit").keys("k");
     window.line("filter off");
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     let mut seen = Vec::new();
     window.press(Key::char('/'));
     window.keys("s1 commits #2 Enter");
@@ -80,19 +80,19 @@ fn bracket_keys_follow_causes_back_and_forth() {
 #[test]
 fn a_hidden_event_gets_a_row_while_the_cause_walk_is_on_it() {
     let mut window = committed();
-    focus(&mut window, Pane::Why);
-    let lines = rows_of_why(&mut window);
+    focus(&mut window, Pane::Now);
+    let lines = event_rows(&mut window);
     window.press(Key::char('/'));
     window.keys("s1 commits #2 Enter [");
     window.sees("sets matchIndex for");
-    assert_eq!(rows_of_why(&mut window), lines + 1);
+    assert_eq!(event_rows(&mut window), lines + 1);
     window.keys("Down").misses("sets matchIndex for");
 }
 
 #[test]
 fn selecting_an_event_highlights_its_server_and_log_entry() {
     let mut window = committed();
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     window.press(Key::char('/'));
     window.keys("appends #2 from Enter");
     let follower = window.app.ui.selection.server();
@@ -107,7 +107,7 @@ fn w_explains_the_selected_item() {
     window.keys("Esc").line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
     window.keys("1 Right w").sees("why is #3 not committed?");
     window.keys("Esc");
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     window.keys("w").sees("why did this happen");
 }
 
@@ -128,7 +128,7 @@ fn questions_can_be_typed_and_what_if_changes_nothing() {
 #[test]
 fn the_feed_shows_what_the_filter_lets_through() {
     let mut window = committed();
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     window.line("filter s3").sees("filter: s3").misses("s1 commits");
     window.line("filter commit").sees("filter: commit").sees("commits #2").misses("appends #2");
     window.line("filter appends #2").sees("appends #2").misses("commits #2");
@@ -139,11 +139,11 @@ fn the_feed_shows_what_the_filter_lets_through() {
 fn repeated_events_fold_into_one_line_with_a_count() {
     let mut window = committed();
     window.line("lose s1->s3 append").line("submit s1 set y 2").line("tick 60");
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     let (events, shown) = (window.app.simulation.feed().len(), window.shown());
     assert_eq!(shown.matches("s3 rejects").count(), 1, "{shown}");
     assert!(shown.contains("s3 rejects 10 appends from s1; the last: it has no #3"), "{shown}");
-    let rows = rows_of_why(&mut window);
+    let rows = event_rows(&mut window);
     assert!(rows + 20 < events, "{rows} of {events}");
 }
 
@@ -276,7 +276,7 @@ fn a_row_whose_servers_have_different_reasons_says_whose_reason_it_gives() {
     let mut window = committed();
     window.line("crash s5").line("submit s1 set x 2").line("settle");
     window.line("restart s5; elect s2; settle");
-    focus(&mut window, Pane::Why);
+    focus(&mut window, Pane::Now);
     window.press(Key::char('/'));
     window.keys("vote for s2 Enter").sees("s3 s4 s5 enter term 2 and vote for s2");
     window.sees(
@@ -310,7 +310,7 @@ fn the_count_of_copies_is_updated_until_the_entry_commits() {
     window.sees("because it counts 1 copy (s1) of #3 and needs 3");
     window.line("settle").sees("because it counts 2 copies (s1 s2) of #3 and needs 3");
     let mut window = committed();
-    let rows = rows_of_why(&mut window);
+    let rows = event_rows(&mut window);
     window.line("submit s1 set x 2").line("settle").sees("s1 commits #3");
     assert_eq!(window.reading_column().matches("cannot advance").count(), 0, "{rows}");
 }
@@ -381,7 +381,7 @@ fn an_action_makes_why_follow_the_newest_events_again() {
         window.keys("/ becomes Enter Enter Esc").sees("F follow: ").line("why x=7").keys("Esc");
         window.sees("F follow: ");
     }
-    // With an entry selected, Why still follows the newest events, and the selection stays.
+    // With an entry selected, Now still follows the newest events, and the selection stays.
     let mut window = committed();
     window
         .line("submit x=2; settle; submit x=3; settle")

@@ -1,13 +1,12 @@
-//! The Why pane and the status line do not repeat the Now pane, and a reason does not repeat its event.
+//! The events and the status line do not repeat the summary, and a reason does not repeat its event.
 
 use crate::support::window::TestWindow;
-use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
 use granary::tui::state::Pane;
 
-/// The text of the Why pane, as one line.
+/// The events' text, as one line.
 fn why_text(window: &mut TestWindow) -> String {
-    let (area, frame) = (window.layout().inner(Pane::Why), window.frame());
+    let (area, frame) = (window.layout().inner(Pane::Now), window.frame());
     let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
     let lines: Vec<String> = (area.top()..area.bottom()).map(line).collect();
     lines.join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
@@ -15,7 +14,7 @@ fn why_text(window: &mut TestWindow) -> String {
 
 /// Presses `key` until the Now pane states a fact.
 fn step_to(window: &mut TestWindow, key: &str, fact: &str) {
-    window.press_until(key, |window| now_lines(&window.frame()).join(" ").contains(fact));
+    window.press_until(key, |window| window.summary_lines().join(" ").contains(fact));
 }
 
 fn before_repair(servers: u64) -> TestWindow {
@@ -27,7 +26,7 @@ fn before_repair(servers: u64) -> TestWindow {
 }
 
 #[test]
-fn a_failed_check_is_stated_by_the_now_pane_while_that_shows_it() {
+fn a_failed_check_is_stated_by_the_summary_while_that_shows_it() {
     for servers in 3..=9 {
         let mut window = before_repair(servers);
         step_to(&mut window, "J", "#2 has term 1, not 2");
@@ -41,7 +40,7 @@ fn a_failed_check_is_stated_by_the_now_pane_while_that_shows_it() {
 }
 
 #[test]
-fn a_deletion_keeps_only_what_the_now_pane_does_not_say() {
+fn a_deletion_keeps_only_what_the_summary_does_not_say() {
     for servers in [3, 5, 8] {
         let mut window = before_repair(servers);
         step_to(&mut window, "J", "s1 deletes #2");
@@ -74,13 +73,13 @@ fn a_reason_that_repeats_its_event_is_left_out() {
 }
 
 #[test]
-fn the_status_line_tells_the_effect_of_a_delivery_only_without_the_now_pane() {
+fn the_status_line_tells_the_effect_of_a_delivery_only_without_the_summary() {
     for (size, has_effect) in [((140, 40), false), ((40, 12), true)] {
         let mut window = after(4, "elect s2; settle; submit Tea=Green").sized(size.0, size.1);
         window.keys("3 < 2");
         let status = window.status_line();
         assert!(status.starts_with("delivered the append from s2 to s3"), "{status}");
         assert_eq!(status.contains(':'), has_effect, "{}", window.shown());
-        assert_eq!(now_lines(&window.frame()).is_empty(), has_effect);
+        assert_eq!(window.summary_lines().is_empty(), has_effect);
     }
 }

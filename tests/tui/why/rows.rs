@@ -1,4 +1,4 @@
-//! The rows of the Why pane: which events get one, how they are worded, and how they fit.
+//! The rows of the Now pane: which events get one, how they are worded, and how they fit.
 
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
@@ -14,9 +14,9 @@ fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
         window.line("add s6; tick 9; remove s2; tick 2").sees("steps down");
     }
     // A short pane cuts only the reason, and keeps its source.
-    let mut window = TestWindow::of(5).sized(60, 20);
+    let mut window = TestWindow::of(6).sized(60, 20);
     window.line("tick 19; submit x=5; tick 2");
-    window.sees("s2 commits #2 and answers x=5 with ok because").sees("… (§5.4.2)");
+    window.sees("s6 commits #2 and answers x=5 with ok because").sees("… (§5.4.2)");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn counts_say_when_they_depend_on_majority_being_off() {
     window.line("break majority; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply");
     window.keys("Enter").sees("but needs 3");
     window
-        .press_until("Tab", |it| it.focused_pane() == Pane::Why)
+        .press_until("Tab", |it| it.focused_pane() == Pane::Now)
         .sees("while majority is off")
         .misses("is a majority")
         .keys("Tab");
@@ -165,7 +165,7 @@ fn clients_that_are_left_together_share_one_row() {
 fn a_reason_below_other_rows_names_its_event() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("elect s1; settle; submit x=5; settle").keys("/ appends Enter");
-    window.app.ui.pane_scroll_mut(Pane::Why).top = window.app.ui.pane_scroll(Pane::Why).cursor;
+    window.app.ui.pane_scroll_mut(Pane::Now).top = window.app.ui.pane_scroll(Pane::Now).cursor;
     window.sees("append #2 from s1 because their logs match");
 }
 

@@ -120,7 +120,7 @@ impl<'a> ObservedStep<'a> {
         Some(Delivery { step: self, number, envelope, before, after })
     }
 
-    /// Describes the events with the sentences of the Why pane. Used where Figure 2 has no numbered list to follow.
+    /// Describes the events with the sentences of the Now pane. Used where Figure 2 has no numbered list to follow.
     fn outcome_rows(self) -> Vec<RpcRow> {
         let mut rows = Vec::new();
         for (position, event) in self.events.iter().enumerate() {

@@ -504,7 +504,7 @@ fn commit_rule(context: &SituationContext<'_>, voters: Tally) -> String {
         return round_trip;
     }
     let noun = if context.facts.are_all_servers_voters(voters) { "" } else { " voters" };
-    format!("It commits the entry once it knows that {}{noun} have it.", majority_text(voters))
+    format!("It commits once it knows that {}{noun} have it.", majority_text(voters))
 }
 
 fn describe_largest_group(context: &SituationContext<'_>, largest: Tally) -> String {

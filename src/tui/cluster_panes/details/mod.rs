@@ -186,7 +186,7 @@ fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
     }
 }
 
-/// Adds what the receiver would do if the message arrived now, worded as in the Why pane.
+/// Adds what the receiver would do if the message arrived now, worded as in the Now pane.
 fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
     let (events, copy) = view.simulation.explainer().deliver_on_copy(flight.number);
     if events.is_empty() {
@@ -322,7 +322,7 @@ pub(crate) fn binding(view: &View<'_>) -> Option<Sheet> {
     Some(sheet)
 }
 
-/// Returns the details of the event under the Why pane's cursor.
+/// Returns the details of the event under the Now pane's cursor.
 pub(crate) fn event(view: &View<'_>) -> Option<Sheet> {
     let event = view.selected_event()?;
     let explanation = view.simulation.explain(event);

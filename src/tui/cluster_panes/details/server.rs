@@ -324,7 +324,7 @@ fn peer_remark(
     } else if progress.is_probing() {
         Span::styled("seeks a match", theme.label())
     } else if progress.unanswered() > 0 && !view.cluster.rules().is_pipelining() {
-        Span::styled("no reply yet", theme.label())
+        Span::styled("awaits a reply", theme.label())
     } else if progress.unanswered() > 0 {
         Span::styled(format!("{} unanswered", progress.unanswered()), theme.label())
     } else {

@@ -3,6 +3,8 @@
 //! [`zoomed`] lists the logs downwards, with every command in full. [`given`] draws logs that the user has typed. [`slide`]
 //! and [`text_table`] turn a picture into a figure and into words.
 
+mod client_line;
+mod cursor;
 pub(crate) mod given;
 mod role;
 pub(crate) mod slide;
@@ -10,10 +12,10 @@ pub(crate) mod text_table;
 mod zoomed;
 
 use super::{details, messages, store};
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::Index;
 use crate::raft::node::Event;
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::event::{Fact, Outcome};
+use crate::sim::cluster::event::Fact;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::features::causes::state::Subject;
 use crate::tui::state::layout::{Layout, below_heading, split_left, split_top};
@@ -22,10 +24,8 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::logo;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::picture::placed::{Part, Placed, PlacedEntry};
-use crate::tui::toolkit::picture::{
-    ClientRequest, Compared, Comparison, Content, Picture, RequestState, fit, paint,
-};
-use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
+use crate::tui::toolkit::picture::{Content, Picture, fit, paint};
+use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::view_model::picture::Scope;
@@ -40,7 +40,7 @@ pub const PANE: PaneRow = PaneRow {
     draw_with_heading: Some(draw),
     rows: extent,
     hit,
-    go: apply_motion,
+    go: cursor::go,
     details: |view| if view.ui.selection.is_on_entry() { details::entry(view) } else { None },
     why: |view| match view.chosen_index() {
         Some(index) => {
@@ -60,46 +60,6 @@ pub const PANE: PaneRow = PaneRow {
 
 /// The entries by which a page key moves the cursor.
 const ENTRIES_PER_PAGE: usize = 8;
-
-/// Up and Down select a server. Right enters its log at the newest visible entry; Left and Right then move along it, and
-/// Left at the first entry leaves it. Zoomed in, the logs run downwards, so the directions are swapped.
-fn apply_motion(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) -> bool {
-    if is_zoomed(ui) {
-        if motion.is_sideways() {
-            return move_selection(ui, motion, node_count);
-        }
-        let enters_log = !ui.selection.is_on_entry() && extent.count > 0;
-        if enters_log {
-            ui.selection.set_on_entry(true);
-        }
-        return ui.scroll(motion, extent) || enters_log;
-    }
-    if !ui.selection.is_on_entry() {
-        if !motion.is_sideways() {
-            return move_selection(ui, motion, node_count);
-        }
-        ui.selection.set_on_entry(motion == Motion::Right && extent.count > 0);
-        return ui.selection.is_on_entry();
-    }
-    match motion {
-        Motion::Up | Motion::Down => move_selection(ui, motion, node_count),
-        Motion::Left if ui.pane_scroll(Pane::Logs).cursor == 0 => {
-            ui.selection.set_on_entry(false);
-            true
-        }
-        _ => ui.scroll(motion, extent),
-    }
-}
-
-/// Selects a different server. Returns whether the selection moved.
-fn move_selection(ui: &mut Ui, motion: Motion, node_count: usize) -> bool {
-    let mut scroll = Scroll { cursor: ui.selection.server().slot(), top: 0 };
-    let has_moved = scroll.go(motion, Extent { count: node_count, page: node_count });
-    if !has_moved {
-        return false;
-    }
-    ui.selection.select(NodeId::at_slot(scroll.cursor), node_count)
-}
 
 /// Whether an event added the entry at this index to a log.
 fn appends_entry(fact: &Fact, index: Index) -> bool {
@@ -129,8 +89,16 @@ pub fn placed_rows(view: &View<'_>, layout: &Layout) -> Option<Placed> {
     let area = layout.place(Pane::Logs).filter(|_| !is_zoomed(view.ui))?.area;
     Some(match given::shown(view) {
         Some(logs) => view.place_rows(&given::picture_for_answers(view, logs), area),
-        None => view.place_rows(&view.window_picture(), area),
+        None => place_run(view, &view.window_picture(), area),
     })
+}
+
+fn place_run(view: &View<'_>, picture: &Picture<'_>, area: Rect) -> Placed {
+    let mut rows = view.place_rows(picture, area);
+    if let Some(caption) = client_line::displaced_caption(view, picture, area.width) {
+        rows.add_caption(caption);
+    }
+    rows
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
@@ -187,40 +155,17 @@ fn draw(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: 
         return;
     }
     let mut picture = view.window_picture();
-    let rows = view.place_rows(&picture, area);
+    let rows = place_run(view, &picture, area);
     paint(&rows, view.theme, buffer);
     draw_status(view, &picture, &rows, layout, buffer);
     let listed = store::requests::listed(view, layout.inner(Pane::Store));
     picture.requests.retain(|request| !listed.contains(&request.id));
-    draw_client_line(view, &picture, layout.client_line, buffer);
+    if rows.labels.iter().any(|label| label.part == Part::Caption) {
+        picture.comparison = None;
+    }
+    client_line::draw(view, &picture, layout.client_line, buffer);
     if view.is_start() && view.last_index() == Index::ZERO {
         draw_logo(view, split_left(below_heading(area), rows.logs_x + 1 - area.x).1, buffer);
-    }
-}
-
-/// Shows the entry under the cursor. Otherwise it shows a comparison or the requests, whichever matters more.
-fn draw_client_line(view: &View<'_>, picture: &Picture<'_>, area: Rect, buffer: &mut Buffer) {
-    let width = area.width.saturating_sub(2);
-    let is_finished = |request: &ClientRequest<'_>| matches!(request.state, RequestState::Answered(answer) if matches!(answer.outcome, Outcome::Ok | Outcome::Unknown(_)));
-    // A page explains its own checks, and may be about a request.
-    let is_unexplained = |it: &Comparison| {
-        matches!(it.compared, Compared::Append { is_reported: false, .. })
-            && !view.shows().has_own_pages
-            && !picture.requests.iter().any(|it| matches!(it.state, RequestState::Waiting(_)))
-    };
-    let caption = if view.ui.selection.is_on_entry() && view.shows().explanations {
-        Some(words::selected_entry_text(view, width))
-    } else {
-        let comparison = picture
-            .comparison
-            .as_ref()
-            .filter(|it| is_unexplained(it) || picture.requests.iter().all(is_finished));
-        comparison.map(|it| it.caption(view.theme, width))
-    };
-    if let Some(caption) = caption {
-        Pen::on(buffer, area, 0, view.theme).skip(1).text(&caption, view.theme.loud());
-    } else if !picture.requests.is_empty() {
-        paint(&view.place_client_line(picture, area), view.theme, buffer);
     }
 }
 

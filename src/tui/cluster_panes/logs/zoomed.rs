@@ -220,7 +220,7 @@ impl<'a> ZoomedLogs<'a> {
         // The zoom hides the Now pane, so the spare rows show the RPC.
         let (_, spare) = split_top(below, cells(deleted.len()).max(1));
         if let Some(report) = view.stepped_rpc().filter(|_| !spare.is_empty()) {
-            now::rpc::draw(view, report, spare, buffer);
+            now::summary::draw_rpc(view, report, spare, buffer);
         }
     }
 

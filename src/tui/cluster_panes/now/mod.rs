@@ -1,243 +1,73 @@
-//! The Now pane summarises what the cluster is doing, and suggests keys to press. The Why pane below it lists single
-//! events.
+//! The Now pane: a [`summary`] of what the cluster is doing, and below it the latest [`events`] with their reasons.
 //!
-//! [`crate::sim::explain::facts::situation`] determines the situation, [`crate::sim::explain::wording::situation`]
-//! describes it, and [`offers`] chooses the keys. If a server has just deleted entries, the pane reports that instead.
-//! While the user steps, [`rpc`] fills the pane.
+//! The cursor, clicks and scrolling belong to the events.
 
+pub mod events;
 pub(crate) mod offers;
-pub(super) mod rpc;
+pub(crate) mod summary;
 
-use crate::sim::explain::facts::disturbance::Disturbance;
-use crate::sim::explain::facts::situation::Situation;
-use crate::sim::explain::wording::change;
-use crate::sim::explain::wording::names::Naming;
-use crate::sim::explain::wording::situation::{self, SituationContext};
+use super::details;
+use crate::sim::explain::rpc::RpcReport;
+use crate::sim::explain::why::WhyQuestion;
+use crate::tui::features::causes::state::Subject;
+use crate::tui::state::Pane;
 use crate::tui::state::layout::Layout;
-use crate::tui::state::tick_clock::is_readable;
-use crate::tui::state::{Pane, SERVERS_MAX};
-use crate::tui::toolkit::input::Key;
-use crate::tui::toolkit::pen::{Pen, cells, columns};
-use crate::tui::toolkit::wrap::wrap;
+use crate::tui::toolkit::heading::Heading;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
-use offers::Offer;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 use ratatui::text::Line;
-use std::ops::Range;
 
-pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, keys_at, ..PANE_DEFAULTS };
+pub(crate) const PANE: PaneRow = PaneRow {
+    pane: Pane::Now,
+    name: "Now",
+    draw_with_heading: Some(draw),
+    rows: events::rows,
+    hit: events::hit,
+    go: events::go,
+    keys_at: summary::keys_at,
+    details: details::event,
+    why: |view| match view.event_for_walk() {
+        Some(event) => Subject::Past(events::causes::explain_event(view, &event)),
+        None => Subject::Question(WhyQuestion::Nothing),
+    },
+    event: |view| view.selected_event().or_else(|| view.simulation.feed().newest()).cloned(),
+    ..PANE_DEFAULTS
+};
 
-/// From this width on, the sentences fit into two lines.
-const WIDTH_FOR_TWO_LINES: u16 = 50;
-/// The lines that are not sentences: one for the heading, and one for the keys.
-const EXTRA_HEIGHT: u16 = 2;
-const OFFER_GAP: u16 = 2;
-
-/// Whether the Now pane is shown. This does not depend on the situation, because the Why pane would move each time that
-/// the Now pane appeared.
-pub(crate) fn is_wanted(view: &View<'_>) -> bool {
-    view.shows().advice
-        && (is_readable(view.preferences.speed()) || !view.ui.clock.is_running())
-        && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
-        && view.simulation.violations().is_empty()
-        // The keys that Now offers do not act on server processes.
-        && !view.is_replay()
-}
-
-/// The height of the Now pane in a column of this width.
-pub(crate) fn height(width: u16) -> u16 {
-    EXTRA_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
-}
-
-fn situation<'a>(view: &View<'a>) -> Situation<'a> {
-    view.facts.situation(view.topics(), view.split_vote())
-}
-
-fn sentences(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
-    let context = SituationContext {
-        facts: &view.facts,
-        run: view.simulation,
-        committed: view.committed(),
-        faults: &|| view.shown_faults(),
-    };
-    situation::sentences(&context, situation, naming)
-}
-
-/// The sentences about a failed election, conflicting logs or timing, for the presenter view, which has no Now pane.
-pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
-    if !is_wanted(view) {
-        return Vec::new();
+fn draw(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: &mut Buffer) {
+    let mut heading = Heading { counts: counter(view, layout), ..Heading::default() };
+    if layout.has_summary() {
+        let offers = summary::heading_offers(view, area.width);
+        heading.says = offers.iter().flat_map(|offer| offer.caption(view)).collect();
+        summary::draw(view, layout.summary(), buffer);
     }
-    match situation(view) {
-        situation @ (Situation::SplitVote { .. }
-        | Situation::Defeat { .. }
-        | Situation::Diverged(_)) => sentences(view, situation, Naming::Commands),
-        situation => Vec::from_iter(situation::describe_timing(&view.facts, situation)),
-    }
+    heading.draw(PANE.name, is_focused, view.theme, area, buffer);
+    events::draw(view, layout.inner(Pane::Now), buffer);
 }
 
-/// The sentences about servers that campaign although they are no members, for the presenter view.
-pub(crate) fn outsider_sentences(view: &View<'_>) -> Vec<String> {
-    if !is_wanted(view) {
-        return Vec::new();
-    }
-    let outsiders = view.cluster.nodes().filter(|it| view.is_outsider(*it));
-    let removals = outsiders.filter_map(|it| change::describe_removal(&view.facts, it));
-    change::describe_discarded(&view.facts).into_iter().chain(removals).collect()
-}
-
-/// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
-pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
-    if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos().is_some() {
-        return None;
-    }
-    let situation = situation(view);
-    let is_split = matches!(situation, Situation::MinorityLeader { .. } | Situation::Diverged(_));
-    if !is_split && offers::unrepaired_server(view).is_none() {
-        return None;
-    }
-    let placed = placed_offers(view, situation, width + 1).into_iter();
-    let texts: Vec<_> = placed.map(|(it, _)| format!("{} {}", it.keycap(view), it.label)).collect();
-    Some(Line::styled(texts.join(&" ".repeat(OFFER_GAP.into())), view.theme.label()))
-}
-
-fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
-    if let Some(report) = view.stepped_rpc() {
-        rpc::draw(view, report, area, buffer);
-        return;
-    }
+/// The text at the right end of the heading.
+fn counter(view: &View<'_>, layout: &Layout) -> Line<'static> {
     let theme = view.theme;
-    let situation = situation(view);
-    for (row, line) in (0..).zip(lines(&fitting_sentences(view, situation, area), area)) {
-        Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
+    let [up, down] = theme.signs.beyond;
+    let row_count = view.rows().len();
+    let newer_count = row_count.saturating_sub(view.ui.pane_cursor(Pane::Now, row_count) + 1);
+    if newer_count > 0 && !view.ui.causes.follows_newest() {
+        return Line::styled(format!(" F follow: {newer_count} newer {down} "), theme.badge());
     }
-    let mut pen = Pen::on(buffer, area, area.height - 1, theme);
-    if let Some(report) = chaos_report(view) {
-        pen.skip(1).text("Chaos", theme.badge()).text(&format!(" {report}."), theme.loud());
-    }
-    for (offer, span) in placed_offers(view, situation, area.width) {
-        pen.go_to(span.start).text(&offer.keycap(view), theme.key());
-        pen.skip(1).text(&offer.label, theme.text());
-    }
-}
-
-/// The sentences that fit. If not even the first does, it names entries by their indexes, or else only says who leads.
-fn fitting_sentences<'a>(view: &View<'a>, situation: Situation<'a>, area: Rect) -> Vec<String> {
-    let fitting = |mut sentences: Vec<String>| {
-        sentences.truncate(fitting_count(&sentences, area));
-        (!sentences.is_empty()).then_some(sentences)
+    let filter = view.ui.causes.filter().to_string();
+    let report = view.stepped_rpc().filter(|_| layout.has_summary());
+    let earlier_count = events::first_row(view);
+    let text = if !filter.is_empty() {
+        format!("filter: {filter}")
+    } else if let Some(source) = report.and_then(RpcReport::source) {
+        source.to_string()
+    } else if earlier_count > 0 {
+        format!("{up} {earlier_count} earlier")
+    } else if view.shows_diagram() {
+        String::new()
+    } else {
+        "v: Ring".to_owned()
     };
-    let plain = || view.facts.disturbed(Disturbance::Irregular);
-    fitting(all_sentences(view, situation, Naming::Commands, area))
-        .or_else(|| fitting(all_sentences(view, situation, Naming::Indexes, area)))
-        .or_else(|| fitting(sentences(view, plain(), Naming::Indexes)))
-        .unwrap_or_default()
-}
-
-/// Chooses the sentences to show. A deletion of log entries fills the pane for its first seconds, and while nothing
-/// else is happening. Otherwise its first sentence precedes those about the situation, if there is room for both.
-fn all_sentences<'a>(
-    view: &View<'a>,
-    situation: Situation<'a>,
-    naming: Naming,
-    area: Rect,
-) -> Vec<String> {
-    let mut deletion = view.deletion_sentences_by(naming);
-    let completion = view.change_just_committed().map(|it| change::describe_completion(it.step));
-    let current: Vec<_> =
-        completion.into_iter().chain(sentences(view, situation, naming)).collect();
-    let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
-        && view.facts.read_wait().is_none();
-    if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
-        return deletion;
-    }
-    deletion.truncate(1);
-    let both: Vec<_> = deletion.iter().chain(&current).cloned().collect();
-    if fitting_count(&both, area) > deletion.len() { both } else { current }
-}
-
-/// Describes the last random action of chaos mode. While the clock runs, this replaces the suggested keys.
-fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
-    let (report, moment) = view.simulation.chaos()?.report()?;
-    let is_current = view.simulation.history().has_passed(moment) && !view.simulation.is_in_past();
-    (view.ui.clock.is_running() && is_current).then_some(report)
-}
-
-/// How many whole sentences fit. A sentence is never clipped, because that could change its meaning.
-fn fitting_count(sentences: &[String], area: Rect) -> usize {
-    let height = usize::from(area.height.saturating_sub(1));
-    let fits = |count: &usize| lines(&sentences[..*count], area).len() <= height;
-    (1..=sentences.len()).rev().find(fits).unwrap_or(0)
-}
-
-fn lines(sentences: &[String], area: Rect) -> Vec<String> {
-    wrap(&sentences.join(" "), area.width - 1)
-}
-
-/// The offers that fit into the line, each with its columns.
-fn placed_offers<'a>(
-    view: &View<'a>,
-    situation: Situation<'a>,
-    width: u16,
-) -> Vec<(Offer, Range<u16>)> {
-    let mut placed = Vec::new();
-    // The keys mean something else while the footer waits for an answer.
-    if view.is_typing() || view.ui.delivery.receiver().is_some() || chaos_report(view).is_some() {
-        return placed;
-    }
-    let mut start = 1;
-    for offer in offers::of(view, situation).into_iter().chain(offers::zoom(view)) {
-        let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
-        if end <= width {
-            placed.push((offer, start..end));
-            start = end + OFFER_GAP;
-        }
-    }
-    placed
-}
-
-/// The offers in the heading: the zoom if the line of offers does not have it, and the keys for an RPC.
-fn heading_offers(view: &View<'_>, width: u16) -> Vec<Offer> {
-    let zoom = offers::zoom(view).filter(|_| {
-        view.stepped_rpc().is_some()
-            || !placed_offers(view, situation(view), width).iter().any(|(it, _)| it.is_zoom())
-    });
-    let mut offers = Vec::from_iter(zoom);
-    if let Some(report) = view.stepped_rpc() {
-        // These keys must not displace the RPC's source in the paper.
-        let source = format!("─ Now ── {} ─", report.source().unwrap_or_default());
-        for offer in offers::during_rpc(view) {
-            let captions = offers.iter().chain([&offer]).map(|it| cells(it.caption(view).width()));
-            if columns(&source) + captions.sum::<u16>() <= width {
-                offers.push(offer);
-            }
-        }
-    }
-    offers
-}
-
-/// Returns the keys to press for a click at this position, or `None` if there is no offer there.
-fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
-    let area = layout.place(Pane::Now)?.inner();
-    if position.y + 1 == area.y {
-        let offers = heading_offers(view, area.width);
-        let mut start = area.x + columns("─ Now ─ ");
-        for offer in offers {
-            let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
-            if (start..end).contains(&position.x) {
-                return Some(offer.keys_for_click(view));
-            }
-            start = end + OFFER_GAP;
-        }
-        return None;
-    }
-    if position.y + 1 != area.bottom() || view.stepped_rpc().is_some() {
-        return None;
-    }
-    let column = position.x.checked_sub(area.x)?;
-    let placed = placed_offers(view, situation(view), area.width);
-    let (offer, _) = placed.into_iter().find(|(_, span)| span.contains(&column))?;
-    Some(offer.keys_for_click(view))
+    Line::styled(text, theme.label())
 }

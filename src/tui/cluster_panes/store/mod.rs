@@ -16,7 +16,9 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::store_keys::{Keys, compared_servers, recent_keys, shows_last_known};
+use crate::tui::view_model::store_keys::{
+    Keys, compared_servers, keys_by_importance, recent_keys, shows_last_known,
+};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -148,10 +150,17 @@ fn visible_keys<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'st
         let Scroll { cursor, top } = view.ui.visible_scroll(Pane::Store, extent);
         return Ok(VisibleKeys { keys: keys_from(top), count, cursor: Some(cursor) });
     }
-    let newest = recent_keys(view).first().map(|key| (keys.row_of(key), *key));
-    if newest.is_none() && view.cluster.last_request().0 == 0 && !is_asked_for(view) {
-        return Err("K lists the keys of preset entries.");
+    // The keys that a preset has made up would hide those that clients have written.
+    if !view.cluster.setup().presets.is_empty() && !is_asked_for(view) {
+        let written = keys_by_importance(view, &keys).into_iter().take(extent.page);
+        let mut shown: Vec<_> = written.map(|key| (keys.row_of(key), key)).collect();
+        if shown.is_empty() {
+            return Err("K lists the keys of preset entries.");
+        }
+        shown.sort_unstable();
+        return Ok(VisibleKeys { keys: shown, count, cursor: None });
     }
+    let newest = recent_keys(view).first().map(|key| (keys.row_of(key), *key));
     // Keep the most recently written key in view, in the last row. But a key on which servers differ is replaced only
     // by another such key.
     let mut shown = keys_from(0);

@@ -14,6 +14,7 @@ use ratatui::text::Span;
 /// The rows above the keys: the servers' names, and lastApplied.
 pub(super) const HEADER_ROWS: u16 = 2;
 const APPLIED: &str = "applied";
+const DOWN: &str = "down";
 /// Short values are spread out to columns of at most this width.
 const SPREAD_WIDTH_MAX: u16 = 23;
 /// The space between values, which must be wider than a space within one.
@@ -138,6 +139,7 @@ impl<'a> Table<'_, 'a> {
             let widths = values
                 .iter()
                 .filter_map(|it| Some(it.text_of(first?.id()).map_or(not_set_width, columns)));
+            let widths = widths.chain(first.is_none().then(|| columns(DOWN)));
             Column { servers, width: widths.fold(self.header_width(servers), u16::max) }
         };
         let attempts = [&others[..], &[]].map(|others| [(others, columns(NOT_SET)), (others, 1)]);
@@ -174,7 +176,12 @@ impl<'a> Table<'_, 'a> {
             |column: &Column| Span::styled(group_name(self.view, column.servers), theme.label());
         let mut rows = vec![
             row(None, Span::styled(hidden, theme.loud()), &heading),
-            row(None, Span::styled(APPLIED, theme.label()), &|column| self.applied(column.servers)),
+            row(None, Span::styled(APPLIED, theme.label()), &|column| {
+                let applied = self.applied(column.servers);
+                let has_word = self.live_nodes(column.servers).next().is_none()
+                    && columns(DOWN) <= column.width;
+                if has_word { applied.content(DOWN) } else { applied }
+            }),
         ];
         // Use one placeholder for all missing values: `not set` if it fits in every column that needs it, or else a
         // dot.
@@ -292,7 +299,7 @@ impl<'a> Table<'_, 'a> {
         rows
     }
 
-    /// The servers' lastApplied, or its range.
+    /// The servers' lowest lastApplied, with a `+` if some have applied more.
     fn applied(&self, servers: NodeSet) -> Span<'static> {
         let theme = self.view.theme;
         let indexes = || self.live_nodes(servers).map(NodeView::applied_index);
@@ -301,7 +308,10 @@ impl<'a> Table<'_, 'a> {
         );
         match indexes().min().zip(indexes().max()) {
             None => Span::styled(theme.signs.down.to_string(), theme.lost()),
-            Some((low, high)) => Span::styled(sign + &words::entries(low, high), theme.label()),
+            Some((low, high)) => {
+                let more = if low < high { "+" } else { "" };
+                Span::styled(format!("{sign}{}{more}", words::entries(low, low)), theme.label())
+            }
         }
     }
 

@@ -5,6 +5,7 @@ use crate::raft::node::Event;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::picture::fit::short_names;
 use crate::tui::view_model::store_keys::{Exclusion, reference_server};
 use crate::tui::view_model::{View, shorten, words};
 use ratatui::style::Style;
@@ -59,13 +60,7 @@ pub(crate) fn group_name(view: &View<'_>, servers: NodeSet) -> String {
     if servers.len() > 1 && servers.len() == view.cluster.node_count() {
         return "all".to_owned();
     }
-    let numbers: Vec<_> = servers.iter().map(|NodeId(number)| number).collect();
-    let runs = numbers.chunk_by(|one, next| one + 1 == *next).map(|run| match run {
-        [first, last] => format!("{first},{last}"),
-        [first, .., last] => format!("{first}-{last}"),
-        _ => run[0].to_string(),
-    });
-    format!("s{}", runs.collect::<Vec<_>>().join(","))
+    short_names(servers)
 }
 
 /// `+3 keys`, or `+3` if that is wider than `width`. Empty if no key is hidden.

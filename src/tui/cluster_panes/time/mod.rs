@@ -56,6 +56,7 @@ fn legend(theme: &Theme) -> Line<'static> {
         (signs.candidate, "election"),
         (signs.leader, "leader"),
         (signs.commit, "commit"),
+        (signs.restart, "restart"),
         (signs.timeout, "timeout"),
     ];
     let mut spans = vec![Span::raw(" ")];

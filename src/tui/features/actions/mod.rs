@@ -97,7 +97,7 @@ pub(crate) fn deliver_shown_message(app: &mut App) {
     app.ui.close_overlay();
 }
 
-/// Starts the delivery of a message, and prepares the reports on it for the status line and the Now pane.
+/// Starts the delivery of a message, and prepares the reports on it for the status line and the summary.
 pub(crate) fn deliver_with_report(app: &mut App, delivery: Action, message: Option<MessageNumber>) {
     stepping::prepare_step_report(app);
     app.run_handler(|app| start_with_report(app, delivery, message));

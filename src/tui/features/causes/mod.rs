@@ -1,4 +1,4 @@
-//! The Why pane's cursor: cause walks, and the feed filter. [`questions`] has the why-questions.
+//! The Now pane's cursor: cause walks, and the feed filter. [`questions`] has the why-questions.
 
 pub(crate) mod keys;
 pub(crate) mod questions;
@@ -8,7 +8,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::mentions::mentions;
 use crate::sim::explain::weight::is_notable;
-use crate::tui::cluster_panes::why::origin;
+use crate::tui::cluster_panes::now::events::causes::origin;
 use crate::tui::features::selection;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::grouping::{feed_rows, feed_rows_with_pinned};
@@ -71,7 +71,7 @@ fn rows_during_walk(app: &App, walk: &CauseWalk) -> Vec<FeedRow> {
     )
 }
 
-/// Moves the Why pane's cursor to the walk's event, and selects what that event mentions.
+/// Moves the Now pane's cursor to the walk's event, and selects what that event mentions.
 fn show_walk(app: &mut App, walk: CauseWalk) {
     app.ui.causes.set_follows_newest(false);
     let rows = rows_during_walk(app, &walk);
@@ -79,25 +79,25 @@ fn show_walk(app: &mut App, walk: CauseWalk) {
     app.ui.causes.walk = Some(walk);
     let extent = Extent {
         count: rows.len(),
-        page: app.view().pane_extent(Pane::Why, app.frame.layout()).page,
+        page: app.view().pane_extent(Pane::Now, app.frame.layout()).page,
     };
-    app.ui.pane_scroll_mut(Pane::Why).put(row, extent);
+    app.ui.pane_scroll_mut(Pane::Now).put(row, extent);
     select_what_event_mentions(app);
 }
 
-/// Moves the Why pane's cursor to an event, without starting a walk.
+/// Moves the Now pane's cursor to an event, without starting a walk.
 pub(crate) fn select_event(app: &mut App, event: EventId) {
     let rows = feed_rows_with_pinned(&app.simulation, app.ui.causes.filter(), None, Some(event));
     let row = line_of(event, &rows, app.simulation.feed(), None);
     app.ui.causes.set_follows_newest(false);
-    app.ui.pane_scroll_mut(Pane::Why).put(row, Extent { count: rows.len(), page: 1 });
+    app.ui.pane_scroll_mut(Pane::Now).put(row, Extent { count: rows.len(), page: 1 });
 }
 
 /// Ends a cause walk, and keeps the cursor on its row.
 pub(crate) fn end_walk(app: &mut App) {
     let Some(walk) = app.ui.causes.walk.take() else { return };
     let rows = rows_during_walk(app, &walk);
-    let scroll = app.ui.pane_scroll_mut(Pane::Why);
+    let scroll = app.ui.pane_scroll_mut(Pane::Now);
     // If the walk's event is not in the feed, it has an extra row, which is about to disappear.
     let extra_row = rows.iter().position(|row| row.place.is_none());
     if extra_row.is_some_and(|row| row <= scroll.cursor) {

@@ -7,7 +7,7 @@ use crate::session::Simulation;
 use crate::session::why::lost_writes::Deletion;
 use crate::sim::cluster::{Fact, NodeView};
 use crate::sim::explain::why::{Answer, WhyQuestion};
-use crate::tui::cluster_panes::why::about_violation;
+use crate::tui::cluster_panes::now::events::causes::about_violation;
 use crate::tui::parsers::why::Why;
 use crate::tui::state::{App, Overlay, Pane};
 

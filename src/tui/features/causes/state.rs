@@ -39,7 +39,7 @@ impl CausesState {
         self.follows_newest = follows_newest;
     }
 
-    /// Ends the walk, and returns to the newest event. Returns whether the Why pane was on an earlier one.
+    /// Ends the walk, and returns to the newest event. Returns whether the Now pane was on an earlier one.
     pub(crate) fn follow_newest(&mut self) -> bool {
         self.walk = None;
         !std::mem::replace(&mut self.follows_newest, true)

@@ -3,8 +3,8 @@
 use crate::session::chaos::Chaos;
 use crate::sim::history::Moment;
 use crate::tui::features::menu::draw::chaos_obstacle;
+use crate::tui::state::App;
 use crate::tui::state::tick_clock::is_readable;
-use crate::tui::state::{App, Pane};
 
 /// Starts the clock, with random faults and requests. The error says why that is not possible now.
 pub fn start(app: &mut App) -> Result<(), String> {
@@ -43,12 +43,11 @@ pub(crate) fn report_since(app: &mut App, since: Moment) {
         return;
     };
     let is_new = moment.steps > since.steps && app.simulation.history().has_passed(moment);
-    // While the clock runs, the Now pane shows the report. Repeating it in the status line would hide the key
+    // While the clock runs, the summary shows the report. Repeating it in the status line would hide the key
     // hints.
-    let shows_now_pane =
-        app.frame.layout().place(Pane::Now).is_some() && !app.ui.display.presents();
+    let shows_summary = app.frame.layout().has_summary() && !app.ui.display.presents();
     let needs_status =
-        !app.ui.clock.is_running() || (!shows_now_pane && is_readable(app.preferences.speed()));
+        !app.ui.clock.is_running() || (!shows_summary && is_readable(app.preferences.speed()));
     if is_new && needs_status && !app.ui.status.has_warning() {
         app.ui.status.say(format!("chaos {report}"));
     }

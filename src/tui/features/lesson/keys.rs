@@ -250,7 +250,7 @@ pub(crate) fn page_key(app: &App, key: Key) -> Option<Key> {
         let is_reading = ui.is_on_text() || app.simulation.narrator().is_in_play();
         is_reading
             && match ui.selection.focused_pane() {
-                Pane::Why => false,
+                Pane::Now => false,
                 Pane::Logs if ui.selection.is_on_entry() => false,
                 Pane::Logs if is_forward => {
                     ui.selection.is_text_focused()

@@ -51,7 +51,7 @@ pub(crate) fn sync_text(app: &mut App) {
         TextState { page, since: app.now, ..TextState::default() },
     );
     app.ui.lesson.text.holds_up = previous.holds_up;
-    // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
+    // A user who steps through their own logs needs the summary, so close the page that says how to return to the
     // play.
     app.ui.lesson.text.is_closed =
         app.ui.what_if.demonstrates_answer() && page == Some(Page::LeftStory);

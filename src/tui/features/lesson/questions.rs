@@ -208,13 +208,13 @@ pub(crate) fn back_to_question(app: &mut App) -> bool {
     true
 }
 
-/// Moves the Why pane's cursor to the event that decided the answer.
+/// Moves the Now pane's cursor to the event that decided the answer.
 pub(crate) fn select_deciding_event(app: &mut App) {
     let Some(Page::Reply(answer) | Page::Text(answer)) = app.ui.lesson.page() else { return };
     let event = app.simulation.quiz().deciding_event(answer, app.simulation.feed());
     let Some(event) = event.map(|event| event.id) else { return };
     causes::select_event(app, event);
     // Make it the last visible row, so that it is right above its reason.
-    app.ui.pane_scroll_mut(Pane::Why).top = 0;
+    app.ui.pane_scroll_mut(Pane::Now).top = 0;
     app.ui.lesson.text.reason = Some(event);
 }

@@ -22,7 +22,7 @@ pub(super) struct TextState {
     pub(super) is_closed: bool,
     /// Statements that follow a `note` on the same line wait until the note is read.
     pub(super) holds_up: bool,
-    /// The event that decided the answer being shown. The Why pane's cursor stays on it until the page changes.
+    /// The event that decided the answer being shown. The Now pane's cursor stays on it until the page changes.
     pub(super) reason: Option<EventId>,
     /// When the end of the play was reached, or when a held key last repeated there.
     pub(super) ended: Option<u64>,

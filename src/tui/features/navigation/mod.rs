@@ -7,7 +7,7 @@ use crate::tui::features::{causes, selection, time_travel};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 
-/// Applies a motion. In the Why pane, the other panes follow the cursor.
+/// Applies a motion. In the Now pane, the other panes follow the cursor.
 pub(crate) fn move_by(app: &mut App, motion: Motion) {
     move_cursor(app, motion);
     causes::select_what_event_mentions(app);
@@ -22,7 +22,7 @@ fn move_cursor(app: &mut App, motion: Motion) {
     }
     app.ui.selection.set_text_focused(false);
     let pane = app.ui.pane_in_use();
-    if pane == Pane::Why && motion.is_sideways() {
+    if pane == Pane::Now && motion.is_sideways() {
         time_travel::scrub(app, motion);
         return;
     }

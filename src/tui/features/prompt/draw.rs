@@ -1,5 +1,5 @@
 //! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover the
-//! Why pane.
+//! Now pane.
 
 use super::state::Prompt;
 use crate::raft::text::visible;

@@ -60,7 +60,7 @@ fn begin_request(app: &mut App) -> KeyResult {
 fn begin_partition(app: &mut App) -> KeyResult {
     tasks::admit_prompt(app, &["partition"], "partition s1 | s2")?;
     app.ui.prompt.open(PromptKind::Groups, "");
-    if app.frame.layout().place(Pane::Now).is_some()
+    if app.frame.layout().has_summary()
         && let Some(groups) = minority_split(&app.view())
         && let Some(prompt) = &mut app.ui.prompt.open
     {

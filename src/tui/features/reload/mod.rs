@@ -81,7 +81,7 @@ pub(crate) fn reload(app: &mut App, result: Result<Simulation, String>) {
         }
     };
     reloading::open_at_same_place(&mut simulation, &app.simulation);
-    // The Why pane's cursor may be on an event that the new version does not have.
+    // The Now pane's cursor may be on an event that the new version does not have.
     app.ui.causes.follow_newest();
     simulation.saved_focus = app.focus_words();
     let old_ui = app.ui.clone();

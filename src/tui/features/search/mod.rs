@@ -2,7 +2,7 @@
 
 pub(crate) mod keys;
 
-use crate::tui::cluster_panes::why;
+use crate::tui::cluster_panes::now::events;
 use crate::tui::features::{causes, help, lesson_list};
 use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::state::{App, Pane, StatusTopic};
@@ -47,7 +47,7 @@ pub(crate) fn repeat(app: &mut App, back: bool) -> KeyResult {
     Ok(())
 }
 
-/// Moves the cursor to the next match: an earlier row in the Why pane, a later one elsewhere. `back` reverses the
+/// Moves the cursor to the next match: an earlier row in the Now pane, a later one elsewhere. `back` reverses the
 /// direction.
 fn go_to_match(app: &mut App, query: &str, back: bool) -> Result<(), String> {
     let Some(SearchHit { pane, row, row_count }) = next_hit(app, query, back) else {
@@ -56,10 +56,10 @@ fn go_to_match(app: &mut App, query: &str, back: bool) -> Result<(), String> {
     if pane.is_fixed() {
         app.ui.selection.focus_pane(pane);
         app.ui.pane_scroll_mut(pane).put(row, Extent { count: row_count, page: 1 });
-        if pane == Pane::Why {
+        if pane == Pane::Now {
             app.ui.causes.set_follows_newest(false);
         }
-        let status = if pane == Pane::Why && app.simulation.pages().counts().is_none() {
+        let status = if pane == Pane::Now && app.simulation.pages().counts().is_none() {
             "found; n goes to the next match, and F follows the newest events again"
         } else {
             "found; n goes to the next match, until you press another key"
@@ -75,7 +75,7 @@ fn go_to_match(app: &mut App, query: &str, back: bool) -> Result<(), String> {
     Ok(())
 }
 
-/// Searches the active pane if it has rows of text, or else the focused one, or else the Why pane.
+/// Searches the active pane if it has rows of text, or else the focused one, or else the Now pane.
 fn next_hit(app: &App, query: &str, back: bool) -> Option<SearchHit> {
     let view = app.view();
     for pane in [app.ui.pane_in_use(), app.ui.selection.focused_pane()] {
@@ -86,11 +86,11 @@ fn next_hit(app: &App, query: &str, back: bool) -> Option<SearchHit> {
         return Some(SearchHit { pane, row, row_count: rows.len() });
     }
     let rows = view.rows();
-    let cursor = app.ui.pane_cursor(Pane::Why, rows.len());
+    let cursor = app.ui.pane_cursor(Pane::Now, rows.len());
     let towards_older = !back;
     let row =
-        next_match(rows.len(), cursor, towards_older, |row| why::has(&view, &rows[row], query))?;
-    Some(SearchHit { pane: Pane::Why, row, row_count: rows.len() })
+        next_match(rows.len(), cursor, towards_older, |row| events::has(&view, &rows[row], query))?;
+    Some(SearchHit { pane: Pane::Now, row, row_count: rows.len() })
 }
 
 /// Says how many matches a list has if there are several, because the others may be off screen.

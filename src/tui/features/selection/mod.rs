@@ -102,7 +102,7 @@ pub(crate) fn select_server_by_number(app: &mut App, number: u8) -> KeyResult {
 
 pub(crate) fn move_cursor_to_row(app: &mut App, pane: Pane, row: usize) {
     let extent = app.view().pane_extent(pane, app.frame.layout());
-    if pane == Pane::Why {
+    if pane == Pane::Now {
         app.ui.causes.set_follows_newest(false);
     }
     app.ui.pane_scroll_mut(pane).put(row, extent);

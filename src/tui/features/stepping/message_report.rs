@@ -7,7 +7,7 @@ use crate::sim::cluster::action::{Action, MessageAction, NetworkAction};
 use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::explain::is_ignored_reply;
 use crate::tui::features::selection;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::App;
 
 /// The report on an action that is about to be applied to this message. `None` if the action is of another kind.
 pub(crate) fn prepare(app: &App, number: MessageNumber, action: &Action) -> Option<MessageReport> {
@@ -59,7 +59,7 @@ pub(crate) fn discard_if_unused(app: &mut App) {
 pub(crate) fn show(app: &mut App) {
     let Some(report) = app.ui.stepping.message_report.take() else { return };
 
-    match report.delivered.filter(|number| !is_reported_in_now_pane(app, *number)) {
+    match report.delivered.filter(|number| !is_reported_in_summary(app, *number)) {
         Some(number) => {
             let effect = describe_effect(&app.simulation, number, report.last_event);
             app.ui.status.say(format!("{}: {effect}", report.text));
@@ -68,14 +68,14 @@ pub(crate) fn show(app: &mut App) {
     }
 }
 
-/// Whether the next frame's Now pane says what the delivery of this message did.
-fn is_reported_in_now_pane(app: &mut App, number: MessageNumber) -> bool {
+/// Whether the next frame's summary says what the delivery of this message did.
+fn is_reported_in_summary(app: &mut App, number: MessageNumber) -> bool {
     selection::follow_message(app);
     super::follow_run(app);
     let view = app.view();
     let layout = app.next_layout();
     let delivered = view.stepped_rpc().and_then(|report| report.delivered.as_ref());
-    delivered.is_some_and(|flight| flight.number == number) && layout.place(Pane::Now).is_some()
+    delivered.is_some_and(|flight| flight.number == number) && layout.has_summary()
 }
 
 /// Describes the last notable event that a message caused, among those newer than `after`.

@@ -162,7 +162,7 @@ pub(crate) fn refresh_past_steps(app: &mut App) {
 
 /// The event whose details are open, if a message caused it.
 fn message_event_in_details(app: &App) -> Option<EventId> {
-    if app.ui.overlay_pane() != Some(Pane::Details) || app.ui.selection.focused_pane() != Pane::Why
+    if app.ui.overlay_pane() != Some(Pane::Details) || app.ui.selection.focused_pane() != Pane::Now
     {
         return None;
     }

@@ -18,7 +18,7 @@ use crate::tui::view_model::keymap::BindingId;
 
 pub(crate) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
-/// In the Why pane, Left or Right crosses the whole run in this many presses.
+/// In the Now pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;
 
 /// Whether this action would start a new branch, other than by leaving a play's story.
@@ -110,7 +110,7 @@ pub(crate) fn return_to_servers(app: &mut App) -> KeyResult {
     move_in_time(app, Simulation::return_to_servers)
 }
 
-/// Moves back or forward by a fraction of the whole run, for Left and Right in the Why pane.
+/// Moves back or forward by a fraction of the whole run, for Left and Right in the Now pane.
 pub(crate) fn scrub(app: &mut App, motion: Motion) {
     let now = app.simulation.view().now().0;
     let end = app.simulation.history().end_tick().0;

@@ -26,7 +26,7 @@ pub(super) struct Clause<'a> {
     pub(super) importance: Importance,
     /// Set if the event is a refusal, and the sentence has to give its reason.
     pub(super) refusal: Option<ShortReason>,
-    /// Whether the Now pane gives the event's reason.
+    /// Whether the summary gives the event's reason.
     pub(super) is_explained: bool,
 }
 

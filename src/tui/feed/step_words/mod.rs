@@ -1,4 +1,4 @@
-//! Wording of a row in the Why pane: one sentence for a server's step, and the reason for its most important part.
+//! Wording of a row in the Now pane: one sentence for a server's step, and the reason for its most important part.
 //!
 //! Only the obvious is left out, and a refusal has its reason in the sentence itself. The pane wraps a sentence that
 //! does not fit, because dropping words could change its meaning.

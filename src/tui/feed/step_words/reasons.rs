@@ -24,7 +24,7 @@ pub(crate) struct CitedReason {
     section: Option<&'static str>,
     /// Whether it says what a server needs, such as a number of votes.
     pub(crate) states_requirement: bool,
-    /// Lets the Why pane leave out "because you asked for it".
+    /// Lets the Now pane leave out "because you asked for it".
     form: ReasonForm,
 }
 
@@ -48,7 +48,7 @@ impl CitedReason {
 }
 
 impl<'a> StepWords<'a> {
-    /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
+    /// Returns the line below the row in the Now pane: the reason, if it adds a fact, or the leader's next move after a
     /// rejection.
     pub(crate) fn second_line(&self) -> Option<CitedReason> {
         // The delays may have different causes, so none is shown.

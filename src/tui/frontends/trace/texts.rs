@@ -17,7 +17,7 @@ const ABOUT: &str = "This window shows only what the lines so far prove. A serve
     leader, until a leader without those entries reaches it. It may have whatever else has reached it: such an entry ends in ?. \
     An entry shows its term and then its command, or ? if the trace does not name it. The line above the logs says how far a \
     leader has announced commits. With colours, those entries are bright. The solid bar covers the ones that this server has \
-    also applied. The server of the current step has a grey band or a *. A leader loses its colour once another server is in a \
+    also applied. The server of the current step has a mark before its name. A leader loses its colour once another server is in a \
     higher term. A message between a follower and a leader or candidate is on the follower's row. Any other is on the row of \
     the server that is asked. A trace shows no timers, disks, stores or cuts.";
 

@@ -1,4 +1,4 @@
-//! The presenter view's text. It stands in the place of Now and Why, below the same rows as in the ordinary window.
+//! The presenter view's text. It stands in the place of the Now pane, below the same rows as in the ordinary window.
 //!
 //! This view is for a projector and a large terminal font, so it has no keys and no older events.
 
@@ -71,7 +71,7 @@ pub(super) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     if !footer::has_message(view, layout.footer.width)
         && !view.is_typing()
         && !view.ui.alarm.is_open()
-        && let Some(offers) = now::presenter_offers(view, layout.footer.width - 1)
+        && let Some(offers) = now::summary::presenter_offers(view, layout.footer.width - 1)
     {
         Pen::on(buffer, layout.footer, 0, view.theme).skip(1).line(&offers);
     }

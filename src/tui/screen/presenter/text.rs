@@ -109,6 +109,10 @@ fn caption_rows(view: &View<'_>) -> Vec<SheetRow> {
         {
             return rows;
         }
+        // What holds now matters more than how it came about.
+        if !is_new && let [_, SheetRow::Bright(situation)] = &situation_rows(view)[..] {
+            return vec![SheetRow::Bold(situation.clone())];
+        }
         match later_state(view.simulation, &latest) {
             // In a role play, the caption may be about a server whose state is hidden.
             Some(_) if view.playing_as.is_some() => Vec::new(),
@@ -141,6 +145,8 @@ fn situation_rows(view: &View<'_>) -> Vec<SheetRow> {
     if remarks.iter().any(|it| matches!(it, Remark::Note(_))) {
         return Vec::new();
     }
-    let text = [now::presenter_sentences(view), now::outsider_sentences(view)].concat().join(" ");
+    let text = [now::summary::presenter_sentences(view), now::summary::outsider_sentences(view)]
+        .concat()
+        .join(" ");
     if text.is_empty() { Vec::new() } else { vec![SheetRow::blank(), SheetRow::Bright(text)] }
 }

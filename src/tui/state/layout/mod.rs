@@ -1,7 +1,7 @@
 //! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
 //! The rows of the servers span the full width at the top, with a line for clients below them. Under that, the reading
-//! column is on the left: Time, a page or Now, and Why, from the top. The side column on the right has Store, and the list of
+//! column is on the left: Time, a page and Now, from the top. The side column on the right has Store, and the list of
 //! messages while that has the focus. Drawing, clicks and scrolling all use this layout.
 //!
 //! [`placement`] divides the screen.
@@ -16,24 +16,21 @@ pub const SIZE_MIN: (u16, u16) = (40, 12);
 /// The largest size that is drawn, even if the terminal claims 65535x65535.
 pub const SIZE_MAX: (u16, u16) = (500, 200);
 
-/// Minimum height of the Why pane, including its heading.
-const WHY_HEIGHT_MIN: u16 = 5;
-/// Rows reserved for the Why pane. Only a long text on a small screen may take them.
-const WHY_HEIGHT_RESERVED: u16 = 4;
-/// With fewer rows, the Why pane is useless.
-const WHY_HEIGHT_USEFUL: u16 = 3;
-/// Heights of the Now pane while it shows an RPC. `FULL` fits all of the receiver's checks. `BRIEF` has two lines for
+/// The usual height of the events, with a line above them.
+const EVENTS_HEIGHT_MIN: u16 = 5;
+/// Rows reserved for the events, with a line above them. Only a long text on a small screen may take them.
+const EVENTS_HEIGHT_RESERVED: u16 = 4;
+/// With fewer rows, the events are useless.
+const EVENTS_HEIGHT_USEFUL: u16 = 3;
+/// Heights of an RPC's report, with the heading above it. `FULL` fits all of the receiver's checks. `BRIEF` has two lines for
 /// the deciding check, and `MIN` has one.
 const RPC_HEIGHT_FULL: u16 = 13;
 const RPC_HEIGHT_BRIEF: u16 = 7;
 pub(crate) const RPC_HEIGHT_MIN: u16 = 6;
-/// On the largest screens: the least height of the Now pane with an RPC, and the height of the Why pane below it.
-const RPC_HEIGHT_LARGE: u16 = 11;
-const WHY_HEIGHT_LARGE: u16 = 7;
 /// The height of the States pane, including its heading: with a label on every arrow, and without.
 pub(crate) const STATES_HEIGHT_LABELLED: u16 = 10;
 pub(crate) const STATES_HEIGHT_PLAIN: u16 = 7;
-/// The rows that a text gets even if that leaves the Why pane fewer than [`WHY_HEIGHT_RESERVED`].
+/// The rows that a text gets even if that leaves the events fewer than [`EVENTS_HEIGHT_RESERVED`].
 const TEXT_HEIGHT_MIN: u16 = 3;
 
 /// Size class of a screen, by both width and height.
@@ -50,7 +47,7 @@ pub enum SizeClass {
     Normal,
     /// From 120x36: Time is shown from the start.
     Wide,
-    /// From 180x50: the Time pane has the messages, and the selected server has its own pane.
+    /// From 180x50: a diagram that the user chooses is larger, and the selected server has a pane above it.
     Full,
 }
 
@@ -77,9 +74,9 @@ impl SizeClass {
 pub enum ReadingSpace {
     #[default]
     Nothing,
-    /// The welcome text. It takes the place of the Now and Why panes, and that of the Time pane unless both fit.
+    /// The welcome text. It takes the place of the Now pane, and that of the Time pane unless both fit.
     Welcome,
-    /// A text of this many rows, including its heading, above the Time and Why panes.
+    /// A text of this many rows, including its heading, above the Time and Now panes.
     Text(u16),
     /// The whole reading column.
     Column,
@@ -90,7 +87,7 @@ pub enum ReadingSpace {
 /// The kinds of content in the reading column that need different layouts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReadingKind {
-    /// A play's page, alarm or role play. Only the Why pane may move when its height changes.
+    /// A play's page, alarm or role play. Only the Now pane may move when its height changes.
     Page,
     /// A list with long rows. On a small screen it takes the side column too.
     LongList,
@@ -118,6 +115,8 @@ pub struct LayoutNeeds {
     pub store: StoreSpace,
     /// The diagram to show: Ring, Time or States.
     pub diagram: Option<Pane>,
+    /// Whether the user has chosen the diagram. The largest screens then give it more room.
+    pub is_diagram_chosen: bool,
     pub has_message_list: bool,
     pub reading_kind: ReadingKind,
     /// The lines that must be left below the client's line before the rows get blank lines between them.
@@ -130,11 +129,14 @@ pub struct PanePlace {
     pub pane: Pane,
     /// The whole pane, including its heading.
     pub area: Rect,
+    /// The lines of the summary below the heading. Only the Now pane has any.
+    summary_height: u16,
 }
 
 impl PanePlace {
+    /// The area below the heading and the summary.
     pub fn inner(&self) -> Rect {
-        below_heading(self.area)
+        split_top(below_heading(self.area), self.summary_height).1
     }
 }
 
@@ -149,7 +151,7 @@ pub struct Layout {
     pub places: Vec<PanePlace>,
     /// The reading area, where a text or an overlay is drawn. Includes its heading.
     pub reading_area: Option<Rect>,
-    /// The area for completions, including their heading. They replace the Now and Why panes.
+    /// The area for completions, including their heading. They replace the Now pane.
     pub completions: Rect,
     /// The footer: key hints, or the prompt.
     pub footer: Rect,
@@ -173,8 +175,8 @@ impl Layout {
             (_, Some(pane)) => layout.add_pane(pane, body),
             _ => layout.arrange(body, needs),
         }
-        let why = layout.place(Pane::Why).map(|placed| placed.area);
-        layout.completions = why.or(layout.reading_area).unwrap_or(body);
+        let now = layout.place(Pane::Now).map(|placed| placed.area);
+        layout.completions = now.or(layout.reading_area).unwrap_or(body);
         layout
     }
 
@@ -193,21 +195,28 @@ impl Layout {
         self.places.iter().find(|placed| placed.area.contains(position))
     }
 
-    /// Gives the first rows of the Why pane to the Now pane, unless the Why pane would be left with too few.
-    pub(crate) fn make_room_for_now(&mut self, height: u16) {
-        self.split_why(height, WHY_HEIGHT_RESERVED);
+    /// The area of the summary in the Now pane. Empty if there is none.
+    pub fn summary(&self) -> Rect {
+        let summary = |now: &PanePlace| split_top(below_heading(now.area), now.summary_height).0;
+        self.place(Pane::Now).map_or(Rect::ZERO, summary)
     }
 
-    /// Like [`Self::make_room_for_now`], but for showing an RPC. The height is the same for all RPCs, so that the Why
-    /// pane does not move between steps.
+    pub fn has_summary(&self) -> bool {
+        !self.summary().is_empty()
+    }
+
+    /// Gives the first lines of the Now pane to a summary, unless the events would be left with too few.
+    pub(crate) fn make_room_for_summary(&mut self, height: u16) {
+        self.set_summary(height, EVENTS_HEIGHT_RESERVED);
+    }
+
+    /// Like [`Self::make_room_for_summary`], but for showing an RPC. The height is the same for all RPCs.
     pub(crate) fn make_room_for_rpc(&mut self) {
-        let spare = |why_height| self.completions.height.saturating_sub(why_height);
-        let wanted = match self.class {
-            SizeClass::Full => spare(WHY_HEIGHT_LARGE).clamp(RPC_HEIGHT_LARGE, RPC_HEIGHT_FULL),
-            _ => spare(WHY_HEIGHT_RESERVED).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL),
-        };
-        let height = wanted.min(spare(WHY_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
-        self.split_why(height, WHY_HEIGHT_USEFUL);
+        let spare = |now_height| self.completions.height.saturating_sub(now_height);
+        let wanted = spare(EVENTS_HEIGHT_RESERVED).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
+        let height = wanted.min(spare(EVENTS_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
+        let heading_height = 1;
+        self.set_summary(height - heading_height, EVENTS_HEIGHT_USEFUL);
     }
 
     /// Shortens the panes when the status line needs several rows, so that their cursors stay in view. The rows and
@@ -220,35 +229,33 @@ impl Layout {
         }
     }
 
-    /// Whether an RPC would leave the Why pane with fewer rows than usual.
+    /// Whether an RPC would leave the events with fewer rows than usual.
     pub(crate) fn is_tight_for_rpc(&self) -> bool {
-        self.completions.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
+        self.completions.height < RPC_HEIGHT_BRIEF + EVENTS_HEIGHT_MIN
     }
 
-    /// Shrinks the text to `height` rows, and gives the rest to the Why pane below it.
+    /// Shrinks the text to `height` rows, and gives the rest to the Now pane below it.
     pub(crate) fn shrink_text(&mut self, height: u16) {
         if let Some(text) = &mut self.reading_area
-            && let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
-            && text.bottom() == why.area.y
+            && let Some(now) = self.places.iter_mut().find(|placed| placed.pane == Pane::Now)
+            && text.bottom() == now.area.y
         {
-            (*text, why.area) = split_top(text.union(why.area), height.min(text.height));
-            self.completions = why.area;
+            (*text, now.area) = split_top(text.union(now.area), height.min(text.height));
+            self.completions = now.area;
         }
     }
 
-    fn split_why(&mut self, height: u16, why_height_min: u16) {
-        if let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
-            && why.area.height >= height + why_height_min
+    fn set_summary(&mut self, height: u16, events_height_min: u16) {
+        if let Some(now) = self.places.iter_mut().find(|placed| placed.pane == Pane::Now)
+            && now.inner().height >= height + events_height_min
         {
-            let now;
-            (now, why.area) = split_top(why.area, height);
-            self.add_pane(Pane::Now, now);
+            now.summary_height = height;
         }
     }
 
     pub(crate) fn add_pane(&mut self, pane: Pane, area: Rect) {
         if !area.is_empty() {
-            self.places.push(PanePlace { pane, area });
+            self.places.push(PanePlace { pane, area, summary_height: 0 });
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Divides the area between the top line and the footer among the panes.
 
 use super::{
-    Layout, LayoutNeeds, RPC_HEIGHT_LARGE, ReadingKind, ReadingSpace, SIZE_MAX,
-    STATES_HEIGHT_LABELLED, STATES_HEIGHT_PLAIN, SizeClass, StoreSpace, TEXT_HEIGHT_MIN,
-    WHY_HEIGHT_LARGE, WHY_HEIGHT_RESERVED, WHY_HEIGHT_USEFUL, split_bottom, split_right, split_top,
+    EVENTS_HEIGHT_RESERVED, EVENTS_HEIGHT_USEFUL, Layout, LayoutNeeds, ReadingKind, ReadingSpace,
+    SIZE_MAX, STATES_HEIGHT_LABELLED, STATES_HEIGHT_PLAIN, SizeClass, StoreSpace, TEXT_HEIGHT_MIN,
+    split_bottom, split_right, split_top,
 };
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::cells;
@@ -22,13 +22,16 @@ const MIDDLE_WIDTH: u16 = 59;
 const VARIABLES_HEIGHT: u16 = 6;
 const STORE_HEIGHT_MIN: u16 = 5;
 const MESSAGES_HEIGHT_MIN: u16 = 8;
-/// The lines that the lower panes keep before rows are more than two lines apart: on most screens, and on the largest.
+/// The lines that the lower panes keep before rows are more than two lines apart: normally, and on the largest screens
+/// once the user has asked for a diagram, a text or a step.
 const LOWER_HEIGHT_AMPLE: u16 = 20;
 const LOWER_HEIGHT_FULL: u16 = 30;
-/// A diagram that the user has not asked for leaves this height to the Now and Why panes.
-const NOW_AND_WHY_HEIGHT_MIN: u16 = 8;
-/// Minimum height of the Why pane if there is a text above it.
-const WHY_HEIGHT_MIN_BELOW_TEXT: u16 = 7;
+/// A diagram that the user has not asked for leaves this height to the Now pane.
+const NOW_HEIGHT_MIN: u16 = 8;
+/// The height of the Now pane with all of an RPC's report and a few events.
+const NOW_HEIGHT_AMPLE: u16 = 18;
+/// Minimum height of the Now pane if there is a text above it.
+const NOW_HEIGHT_MIN_BELOW_TEXT: u16 = 7;
 /// Maximum height of the Time pane with spaced lanes.
 const TIME_HEIGHT_MAX: u16 = 16;
 /// Rows of the Time pane besides its lanes: the heading and the axis.
@@ -52,7 +55,7 @@ impl Layout {
         self.add_pane(Pane::Logs, rows);
         let reading_height = match needs.reading {
             ReadingSpace::Text(lines) if needs.reading_kind == ReadingKind::Other => lines,
-            _ => WHY_HEIGHT_RESERVED,
+            _ => EVENTS_HEIGHT_RESERVED,
         };
         let lower;
         (self.client_line, lower) =
@@ -66,7 +69,7 @@ impl Layout {
         let needs = &LayoutNeeds { diagram, ..*needs };
         if needs.reading_kind == ReadingKind::Presenter {
             self.reading_area = Some(column);
-        } else if self.class == SizeClass::Full && diagram.is_some() {
+        } else if self.class == SizeClass::Full && diagram.is_some() && needs.is_diagram_chosen {
             self.arrange_two_columns(column, servers, needs);
         } else if needs.reading_kind == ReadingKind::Page {
             self.arrange_page(column, servers, needs);
@@ -80,7 +83,9 @@ impl Layout {
         let height = |pitch: u16| rows_height(needs.servers, pitch).saturating_add(1);
         let lower_height = |pitch: u16| match self.class {
             _ if pitch <= 2 || needs.reading_kind == ReadingKind::Presenter => needs.lower_height,
-            SizeClass::Full => LOWER_HEIGHT_FULL,
+            SizeClass::Full if needs.is_diagram_chosen || needs.lower_height >= PAGE_HEIGHT_MAX => {
+                LOWER_HEIGHT_FULL
+            }
             _ if needs.diagram == Some(Pane::States) => {
                 LOWER_HEIGHT_AMPLE + STATES_HEIGHT_LABELLED / 2
             }
@@ -166,14 +171,14 @@ impl Layout {
             Some(Pane::States) => STATES_HEIGHT_LABELLED,
             _ => time_height(servers, area.height),
         };
-        let height_max = area.height.saturating_sub(WHY_HEIGHT_RESERVED);
+        let height_max = area.height.saturating_sub(EVENTS_HEIGHT_RESERVED);
         let (columns, diagram) = split_bottom(area, height.min(height_max));
         let column = self.add_at_right(Pane::Server, columns, MIDDLE_WIDTH);
         self.arrange_column(column, servers, &LayoutNeeds { diagram: None, ..*needs });
         self.add_diagram(needs, diagram);
     }
 
-    /// Divides the reading column among a play's page, a diagram and Why. The diagram keeps its place however long the page is,
+    /// Divides the reading column among a play's page, a diagram and Now. The diagram keeps its place however long the page is,
     /// if there is room for both.
     fn arrange_page(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
         let without_diagram = LayoutNeeds { diagram: None, ..*needs };
@@ -198,10 +203,10 @@ impl Layout {
         self.arrange_column(rest, servers, &without_diagram);
     }
 
-    /// Divides the reading column among the Text, Time and Why panes.
+    /// Divides the reading column among the Text, Time and Now panes.
     fn arrange_column(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
         let mut rest = column;
-        let mut why_height_min = NOW_AND_WHY_HEIGHT_MIN;
+        let mut now_height_min = NOW_HEIGHT_MIN;
         match needs.reading {
             ReadingSpace::Nothing | ReadingSpace::Screen => {}
             ReadingSpace::Column => {
@@ -227,33 +232,33 @@ impl Layout {
                     split_top(column, text_height(self.class, needed, column.height));
                 self.reading_area = Some(text);
                 rest = below;
-                why_height_min = WHY_HEIGHT_MIN_BELOW_TEXT;
+                now_height_min = NOW_HEIGHT_MIN_BELOW_TEXT;
             }
         }
 
         let has_room_for_labels =
-            self.class == SizeClass::Wide && rest.height >= STATES_HEIGHT_LABELLED + why_height_min;
+            self.class >= SizeClass::Wide && rest.height >= STATES_HEIGHT_LABELLED + now_height_min;
         let wanted_height = match needs.diagram {
             None => 0,
             Some(Pane::States) if has_room_for_labels => STATES_HEIGHT_LABELLED,
             Some(Pane::States) => STATES_HEIGHT_PLAIN,
             Some(_) => servers + TIME_EXTRA_HEIGHT,
         };
-        // The States pane, and the Time pane on a small screen, appear only on request, and then they have priority over the Why
+        // The States pane, and the Time pane on a small screen, appear only on request, and then they have priority over the Now
         // pane.
         let is_requested = wanted_height > 0
             && (needs.diagram == Some(Pane::States) || self.class < SizeClass::Wide);
-        let reserved_for_why = if is_requested { WHY_HEIGHT_USEFUL } else { why_height_min };
-        let height = if rest.height >= wanted_height + reserved_for_why {
+        let reserved_for_now = if is_requested { EVENTS_HEIGHT_USEFUL } else { now_height_min };
+        let height = if rest.height >= wanted_height + reserved_for_now {
             wanted_height
         } else if is_requested {
             rest.height
         } else {
             0
         };
-        let (diagram, why) = split_top(rest, height);
+        let (diagram, now) = split_top(rest, height);
         self.add_diagram(needs, diagram);
-        self.add_pane(Pane::Why, why);
+        self.add_pane(Pane::Now, now);
     }
 }
 
@@ -277,12 +282,12 @@ fn text_height(class: SizeClass, needed: u16, column_height: u16) -> u16 {
         _ => 7,
     };
     let height_min = TEXT_HEIGHT_MIN.min(column_height);
-    let above_why = column_height.saturating_sub(WHY_HEIGHT_RESERVED).max(height_min);
+    let above_now = column_height.saturating_sub(EVENTS_HEIGHT_RESERVED).max(height_min);
     // On a small screen, the text has priority.
-    let displaces_why = class <= SizeClass::Normal && needed > above_why;
-    let height_max = if !displaces_why {
-        above_why
-    } else if needed + WHY_HEIGHT_USEFUL <= column_height {
+    let displaces_now = class <= SizeClass::Normal && needed > above_now;
+    let height_max = if !displaces_now {
+        above_now
+    } else if needed + EVENTS_HEIGHT_USEFUL <= column_height {
         needed
     } else {
         column_height
@@ -291,12 +296,12 @@ fn text_height(class: SizeClass, needed: u16, column_height: u16) -> u16 {
     if takes_whole_column { column_height } else { needed.max(usual_height).min(height_max) }
 }
 
-/// Height of the Time pane, including clients and messages. Lanes are three rows apart, or two if the Now and Why panes
-/// need the room in the column. The lanes of many servers are adjacent.
+/// Height of the Time pane, including clients and messages. Lanes are three rows apart, or two if the Now pane
+/// needs the room in the column. The lanes of many servers are adjacent.
 fn time_height(servers: u16, column_height: u16) -> u16 {
     let spaced_height = servers.saturating_mul(3).saturating_add(1);
-    let fits = spaced_height <= TIME_HEIGHT_MAX
-        && spaced_height + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE <= column_height;
+    let fits =
+        spaced_height <= TIME_HEIGHT_MAX && spaced_height + NOW_HEIGHT_AMPLE <= column_height;
     if fits { spaced_height } else { compact_time_height(servers) }
 }
 

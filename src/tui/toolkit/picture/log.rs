@@ -91,6 +91,11 @@ pub struct Deleted<'a> {
 
 impl<'a> Log<'a> {
     pub fn tile(&self, index: Index) -> Option<&Tile<'a>> {
+        // The newest entries are listed without gaps, and a frame looks up each of them many times.
+        let from_end = usize::try_from(self.tiles.last()?.index.0.checked_sub(index.0)?).ok()?;
+        if let Some(tile) = self.tiles.iter().nth_back(from_end).filter(|it| it.index == index) {
+            return Some(tile);
+        }
         let position = self.tiles.binary_search_by_key(&index, |tile| tile.index).ok()?;
         self.tiles.get(position)
     }

@@ -15,8 +15,6 @@ pub struct Clock {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pace {
-    /// The picture is a slide, whose clock cannot run.
-    Still,
     Paused,
     /// At the speed with this name.
     Running(&'static str),

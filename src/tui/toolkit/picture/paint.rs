@@ -1,11 +1,11 @@
 //! Paints a [`Placed`] picture into cells. It chooses colours and the edges of fills, but no position and no word.
 
-use super::placed::{Badge, Form, Highlight, Ink, Label, Mark, Part, Placed, PlacedEntry};
+use super::placed::{Badge, Form, Highlight, Ink, Label, Mark, Placed, PlacedEntry};
 use crate::tui::toolkit::dots::Dots;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::{PLAIN, Theme};
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Modifier, Style};
 
 /// The area must be blank.
@@ -36,8 +36,8 @@ pub fn paint(placed: &Placed, theme: &Theme, buffer: &mut Buffer) {
             extend_fill(entry.area, buffer);
         }
     }
-    if let Some(band) = placed.band {
-        paint_band(band, placed, theme, buffer);
+    if let Some(marker) = placed.marker {
+        paint_marker(marker, theme, buffer);
     }
 }
 
@@ -50,7 +50,7 @@ fn style(ink: Ink, theme: &Theme) -> Style {
         Ink::Label => theme.label(),
         Ink::Faint => theme.faint(),
         Ink::Rule => theme.rule(),
-        Ink::Struck => theme.label().crossed_out(),
+        Ink::Struck => theme.lost().crossed_out(),
         Ink::Warning => theme.warning(),
         Ink::Alert => theme.lost(),
         Ink::Alarm => theme.alarm(),
@@ -189,22 +189,17 @@ fn extend_fill(area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Where the theme has no colour for the band, a mark stands before the server's name.
-fn paint_band(band: Rect, placed: &Placed, theme: &Theme, buffer: &mut Buffer) {
-    if let Some(color) = theme.row().bg {
-        for position in band.intersection(buffer.area).positions() {
-            let cell = &mut buffer[position];
-            if cell.modifier.contains(Modifier::REVERSED) {
-                (cell.fg, cell.bg, cell.modifier) = (color, cell.fg, Modifier::empty());
-            } else if cell.bg == Color::Reset {
-                cell.bg = color;
-            }
-        }
-        return;
-    }
-    let is_name = |label: &&Label| matches!(label.part, Part::Name(_)) && label.area.y == band.y;
-    if let Some(name) = placed.labels.iter().find(is_name) {
-        let before = Rect { x: name.area.x.saturating_sub(1), ..name.area };
-        Pen::on(buffer, before, 0, theme).clear_ahead(1).symbol('*', theme.loud().bold());
-    }
+/// The marker takes the place of a badge's left edge, and keeps its fill.
+fn paint_marker(marker: Position, theme: &Theme, buffer: &mut Buffer) {
+    let Some(cell) = buffer.cell(marker) else { return };
+    let is_edge = cell.modifier.contains(Modifier::REVERSED);
+    let style = if is_edge { theme.loud().bg(cell.fg) } else { theme.loud() };
+    let (symbol, style) = if theme.needs_brackets() {
+        ('*', theme.loud().bold())
+    } else {
+        (theme.signs.selected, style)
+    };
+    Pen::on(buffer, Rect::new(marker.x, marker.y, 1, 1), 0, theme)
+        .clear_ahead(1)
+        .symbol(symbol, style);
 }

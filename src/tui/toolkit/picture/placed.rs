@@ -23,8 +23,8 @@ pub struct Placed {
     /// The columns of the logs, from left to right.
     pub columns: Vec<Column>,
     pub entries: Vec<PlacedEntry>,
-    /// The cells behind the selected server.
-    pub band: Option<Rect>,
+    /// The cell before the selected server's name.
+    pub marker: Option<Position>,
 }
 
 /// One symbol, repeated to fill an area.
@@ -83,6 +83,8 @@ pub enum Part {
     Clock,
     Notice,
     Legend,
+    /// A sentence about the rows.
+    Caption,
     Request(RequestId),
 }
 
@@ -259,6 +261,14 @@ impl Placed {
         let labels = self.labels.iter().map(|label| label.area);
         let mut taken = labels.chain(self.entries.iter().map(|entry| entry.area));
         wanted.intersection(self.area) == wanted && !taken.any(|area| area.intersects(wanted))
+    }
+
+    /// Puts a sentence on the last line, if nothing else is there.
+    pub(crate) fn add_caption(&mut self, text: String) {
+        let (x, y) = (self.area.x, self.area.bottom().saturating_sub(1));
+        if self.is_free((x, y), self.area.width) {
+            self.put((x + 1, y), text, Ink::Name, Part::Caption);
+        }
     }
 
     /// What the label at a cell stands for.

@@ -33,7 +33,7 @@ pub struct Row<'a> {
     pub is_leaderless: bool,
     /// The votes or pre-votes that it is collecting.
     pub votes: Option<Count>,
-    /// A leader's oldest uncommitted entry, and the copies that it knows of.
+    /// The entry whose copies a leader counts, and those that it knows of.
     pub copies: Option<(LogPosition, Count)>,
     /// The servers that have confirmed a leader for the first read that waits for them.
     pub confirmations: Option<Count>,

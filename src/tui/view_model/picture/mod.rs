@@ -72,7 +72,7 @@ impl<'a> View<'a> {
             stores,
             requests,
             unlisted_requests,
-            clock: Some(self.shown_clock()),
+            clock: self.shown_clock(),
             notices: self.notices(),
             selection: self.selection(),
             subject: self.subject_number(),

@@ -7,17 +7,22 @@ use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::BindingId;
 
 impl View<'_> {
-    pub(super) fn shown_clock(&self) -> Clock {
+    /// An audience needs the clock only while it runs, or has been turned back.
+    pub(super) fn shown_clock(&self) -> Option<Clock> {
         let pace = if self.clock.is_slowed {
             Pace::Slowed
         } else if self.ui.clock.is_running() {
             Pace::Running(self.preferences.speed().label)
-        } else if self.ui.display.medium().slide().is_some() {
-            Pace::Still
+        } else if self.ui.display.presents() && !self.shows_past() {
+            return None;
         } else {
             Pace::Paused
         };
-        Clock { tick: self.cluster.now(), is_mid_tick: self.cluster.is_mid_tick(), pace }
+        Some(Clock { tick: self.cluster.now(), is_mid_tick: self.cluster.is_mid_tick(), pace })
+    }
+
+    fn shows_past(&self) -> bool {
+        self.has_gone_back() && self.ui.display.medium().slide().is_none()
     }
 
     pub(super) fn notices(&self) -> Vec<Notice> {
@@ -26,8 +31,7 @@ impl View<'_> {
         let sees_all = self.shows().viewpoint.is_none();
         let mut notices = Vec::new();
         notices.extend(simulation.servers().is_live().then_some(Notice::Live));
-        let is_slide = self.ui.display.medium().slide().is_some();
-        notices.extend((self.has_gone_back() && !is_slide).then_some(Notice::InPast));
+        notices.extend(self.shows_past().then_some(Notice::InPast));
         if sees_all {
             notices.extend(self.process_notices());
         }

@@ -3,7 +3,7 @@
 use super::Scope;
 use super::timers::lease;
 use crate::raft::ids::NodeId;
-use crate::raft::log::HardState;
+use crate::raft::log::{Entry, HardState};
 use crate::raft::node::Role;
 use crate::raft::transport::Envelope;
 use crate::sim::cluster::NodeView;
@@ -56,7 +56,7 @@ impl<'a> View<'a> {
             vote.fate = self.fate_of_vote(node, vote.candidate);
         }
         if node.role() == Some(Role::Leader) {
-            row.copies = node.log().entry(node.commit_index().next()).map(|entry| {
+            row.copies = counted_entry(node).map(|entry| {
                 (entry.position(), self.count(self.facts.acknowledged(node, entry.index)))
             });
             let round = awaited_rounds(self.cluster, node).map(|(round, _)| round).min();
@@ -147,4 +147,12 @@ impl<'a> View<'a> {
         };
         others.filter_map(progress).collect()
     }
+}
+
+/// The oldest uncommitted entry of a leader's own term, whose copies decide the next commit (§5.4.2). Without one, its
+/// last uncommitted entry.
+fn counted_entry(leader: NodeView<'_>) -> Option<Entry<'_>> {
+    let (log, term) = (leader.log(), leader.hard_state().term);
+    let index = log.first_at_or_above(term).min(log.last_index()).max(leader.commit_index().next());
+    log.entry(index)
 }

@@ -40,7 +40,7 @@ impl View<'_> {
     /// Whether the frame says what decided the outcome of the last step's RPC, so that other panes need not repeat it.
     pub(crate) fn shows_rpc_outcome(&self) -> bool {
         let Some(report) = self.stepped_rpc() else { return false };
-        let area = self.frame.now_area();
+        let area = self.frame.summary_area();
         if area.is_empty() {
             return self.shows_presenter(self.frame.layout()) && !self.ui.display.is_reduced();
         }

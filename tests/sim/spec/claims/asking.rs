@@ -103,14 +103,14 @@ fn frame(view: &View<'_>, (width, height): (u16, u16)) -> (String, String) {
     let layout = view.arrange((width, height));
     let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
     draw(view, &layout, &mut buffer);
-    // A line of Why ends before Store, if that is beside it.
+    // A line of Now ends before Store, if that is beside it.
     let store = layout.place(Pane::Store).map_or(Rect::ZERO, |place| place.area);
     for row in store.rows().filter(|row| row.x > 0) {
         buffer[(row.x - 1, row.y)].set_symbol("\n");
     }
     let whole = text_of(&buffer);
-    let why_and_now = layout.place(Pane::Why).map_or(Rect::ZERO, |_| layout.completions);
-    why_and_now.positions().for_each(|cell| buffer[cell].reset());
+    let now = layout.place(Pane::Now).map_or(Rect::ZERO, |_| layout.completions);
+    now.positions().for_each(|cell| buffer[cell].reset());
     (whole, text_of(&buffer))
 }
 

@@ -91,7 +91,7 @@ impl Frame {
             states: layout.inner(Pane::States),
             servers: placed_rows(&view, &layout).expect("nothing is zoomed"),
             selected: view.selected().id(),
-            now: lines_in(&buffer, layout.inner(Pane::Now)).join(" "),
+            now: lines_in(&buffer, layout.summary()).join(" "),
         }
     }
 

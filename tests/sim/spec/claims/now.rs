@@ -26,7 +26,6 @@ use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 use granary::transport::MessageKind;
 use granary::tui::screen::draw::draw;
-use granary::tui::state::Pane;
 use std::cmp::Reverse;
 
 pub const NOW: &str = "sentence of Now";
@@ -220,7 +219,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN has copied W to N other server", has_copied),
     ("sN has copied W to N other servers", has_copied),
     ("sN copies each write to the others", |m, n| m.leads(n[0]) && m.run.view().load().is_some()),
-    ("It commits the entry once it knows that N of N have it", |m, n| {
+    ("It commits once it knows that N of N have it", |m, n| {
         let is_overdue = |s: &Server| {
             let own = (s.commit + 1..=s.memory.last_index())
                 .find(|index| s.memory.term_at(*index) == Some(s.term()));
@@ -969,7 +968,7 @@ pub fn check(
     let layout = view.arrange((80, 24));
     let mut frame = blank(layout.area);
     draw(&view, &layout, &mut frame);
-    let lines = lines_in(&frame, layout.inner(Pane::Now));
+    let lines = lines_in(&frame, layout.summary());
     let Some((keys, lines)) = lines.split_last() else { return Ok(()) };
     let shown = lines.join(" ");
     demand!(!shown.trim().is_empty(), "Now is blank");

@@ -153,7 +153,8 @@ impl Judge<'_> {
         }
         if let Some(said) = numbers_after(&remarks, "knows of ") {
             let copies = s.holders(said[1]).iter().filter(|id| s.voters.contains(id)).count();
-            demand!(said[..2] == [copies as u64, s.commit + 1], "it knows of {copies} copies");
+            demand!(said[0] == copies as u64, "it knows of {copies} copies");
+            demand!(said[1] == s.counted_index(), "it counts another entry");
             self.coverage.judged(COPIES);
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! The reasons given for a delivery: in the RPC view, in Why, in the details and on the command line. Random runs repeat,
+//! The reasons given for a delivery: in the RPC view, in Now, in the details and on the command line. Random runs repeat,
 //! delay and reorder messages, and each reason is compared with the message and with its receiver before and after it.
 
 use super::super::state::Verdict;
@@ -148,13 +148,7 @@ impl Delivery<'_> {
     }
 }
 
-/// The text of Now, which shows the RPC while the user steps.
-fn rpc_text(window: &mut TestWindow) -> String {
-    let column = window.reading_column();
-    column.split(" Why ").next().unwrap_or_default().to_owned()
-}
-
-/// The row of Why for an event, unless that row also stands for other deliveries.
+/// The row of Now for an event, unless that row also stands for other deliveries.
 fn why_text(window: &TestWindow, event: &ClusterEvent) -> Option<String> {
     let view = window.app.view();
     let feed = view.simulation.feed();
@@ -193,7 +187,7 @@ fn judge_step(window: &mut TestWindow, coverage: &mut Coverage) -> Verdict {
     let Some(Fact::Delivered { number, .. }) = events.first().map(|event| &event.fact) else {
         return Ok(());
     };
-    let rpc = rpc_text(window);
+    let rpc = window.summary();
     let simulation = &window.app.simulation;
     let envelope = &cluster.message_in_flight(*number).expect("it was in flight").envelope;
     let delivery = Delivery {

@@ -1,4 +1,4 @@
-//! What the window says about a log repair: the consistency check, its caption, and the lines of Why about rejections.
+//! What the window says about a log repair: the consistency check, its caption, and the lines of Now about rejections.
 
 use super::super::state::{Body, Role, Server, Verdict};
 use super::coverage::Coverage;
@@ -17,7 +17,7 @@ use granary::node::{Event, Rules};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Message, MessageNumber};
-use granary::tui::cluster_panes::{logs, why};
+use granary::tui::cluster_panes::{logs, now};
 use granary::tui::screen::draw::draw;
 use granary::tui::toolkit::picture::{Check, Compared, Comparison, PrevEntry};
 use ratatui::layout::Rect;
@@ -70,7 +70,7 @@ pub fn check(
     draw(&view, &layout, &mut frame);
     let caption = lines_in(&frame, layout.client_line).concat();
     let mut events = blank(Rect::new(0, 0, SIZE.0, 4));
-    (why::PANE.draw)(&view, events.area, &mut events);
+    now::events::draw(&view, events.area, &mut events);
     let (picture, rows) = (view.window_picture(), logs::placed_rows(&view, &layout));
     let verdict = checks::check(&picture, &rows.expect("no zoom"), run.view(), coverage);
     let mut judge = Judge { run, truth, coverage };
@@ -174,7 +174,7 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// Judges the count in the last line of Why, and the prediction below it.
+    /// Judges the count in the last line of Now, and the prediction below it.
     fn newest_rejection(&mut self, simulation: &Simulation, mut lines: Vec<String>) -> Verdict {
         lines.retain(|line| !line.is_empty());
         if lines.is_empty() {

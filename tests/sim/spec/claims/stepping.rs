@@ -183,7 +183,7 @@ fn judge(window: &mut TestWindow, coverage: &mut Coverage) -> Verdict {
             cluster: window.view(),
             picture: window.app.view().window_picture(),
             shown: &shown,
-            now: lines_in(&frame, layout.inner(Pane::Now)),
+            now: lines_in(&frame, layout.summary()),
             variables: lines_in(&frame, layout.inner(Pane::Variables)),
         };
         checks::check(&screen.picture, &rows, screen.cluster, coverage)

@@ -112,7 +112,7 @@ fn names_true_majorities(text: &str, claims: &[Claim]) -> Verdict {
 }
 
 pub fn is_sane(text: &str) -> Verdict {
-    // A pane pads its lines with spaces, also before the mark at the right edge of Why.
+    // A pane pads its lines with spaces, also before the mark at the right edge of Now.
     let lines = || {
         text.split(['\n', '│']).map(|line| line.trim_end().trim_end_matches("rule off").trim_end())
     };

@@ -2,14 +2,14 @@
 //!
 //! A column shows commands on all rows or on none. When room is short, the least important commands go first, then equal
 //! neighbours fold into one column, and last the least important columns leave. What matters most is the chosen entry, the
-//! first conflicting one, each leader's newest write, and then the newest entries. A compared entry gets a column, but
-//! its command has no priority. The word on a no-op comes last.
+//! first conflicting one and the write that replaces it, each leader's newest write, and then the newest entries. A
+//! compared entry gets a column, but its command has no priority. The word on a no-op comes last.
 
 use super::{Context, Drawing};
 use crate::raft::ids::Index;
 use crate::raft::node::Role;
 use crate::tui::toolkit::pen::{cells, columns, digits};
-use crate::tui::toolkit::picture::{Compared, Content, Log, Picture, Tile, TileMarks};
+use crate::tui::toolkit::picture::{Compared, Content, Log, Picture, Row, Tile, TileMarks};
 use std::cmp::Reverse;
 
 /// The columns that stand for indexes that are left out.
@@ -117,7 +117,9 @@ fn slots(drawing: Drawing<'_>, edges: u16) -> Vec<Slot> {
     anchors.extend(logs().filter_map(|log| log.first_conflict).min());
     anchors.extend(logs().filter_map(first_pointed).min());
     anchors.extend(logs().filter_map(|log| Some(log.deleted.as_ref()?.first.index)).min());
+    anchors.extend(replacing_write(picture, |log| log.first_conflict));
     anchors.extend(newest_writes(picture).filter(|_| chosen.is_none()));
+    anchors.extend(replacing_write(picture, |log| Some(log.deleted.as_ref()?.first.index)));
     let centre = chosen.unwrap_or(picture.last_index());
     // A check compares terms, so its index needs a column but no command. A command there would move the columns at each step.
     let command_anchors = anchors.clone();
@@ -158,15 +160,37 @@ fn newest_writes(picture: &Picture<'_>) -> impl Iterator<Item = Index> {
     let mut leaders: Vec<_> =
         picture.rows.iter().filter(|row| row.status.role == Some(Role::Leader)).collect();
     leaders.sort_by_key(|row| Reverse(row.term));
-    let is_write = |tile: &&Tile<'_>| matches!(tile.content, Content::Command(..));
-    leaders.into_iter().filter_map(move |row| Some(row.log.tiles.iter().rfind(is_write)?.index))
+    leaders
+        .into_iter()
+        .filter_map(move |row| Some(row.log.tiles.iter().rfind(|tile| is_write(tile))?.index))
 }
 
-/// The indexes of the listed entries and of the ends of snapshots, unless some log has an entry there that is not listed.
+/// The leader's first write at or after the lowest `repair_start`, among the servers that it reaches.
+fn replacing_write(
+    picture: &Picture<'_>,
+    repair_start: fn(&Log<'_>) -> Option<Index>,
+) -> Option<Index> {
+    let leaders = picture.rows.iter().filter(|row| row.status.role == Some(Role::Leader));
+    let leader = leaders.max_by_key(|row| row.term)?;
+    let is_reached =
+        |row: &&Row<'_>| !row.is_down() && !picture.network.separates(leader.server, row.server);
+    let start =
+        picture.rows.iter().filter(is_reached).filter_map(|row| repair_start(&row.log)).min()?;
+    Some(leader.log.tiles.iter().find(|tile| is_write(tile) && tile.index >= start)?.index)
+}
+
+fn is_write(tile: &Tile<'_>) -> bool {
+    !matches!(tile.content, Content::Noop | Content::Blank)
+}
+
+/// The indexes of the listed entries, of the ends of snapshots, and of the first entry that each log lacks. An index is left
+/// out if some log has an entry there that is not listed.
 fn known_indexes(picture: &Picture<'_>) -> Vec<Index> {
     let logs = || picture.rows.iter().map(|row| &row.log);
     let mut indexes: Vec<_> = logs().flat_map(|log| &log.tiles).map(|tile| tile.index).collect();
     indexes.extend(logs().filter_map(|log| Some(log.snapshot?.index)));
+    indexes
+        .extend(logs().map(|log| log.last_index.next()).filter(|it| *it <= picture.last_index()));
     indexes.sort_unstable();
     indexes.dedup();
     indexes.retain(|&index| {
@@ -188,12 +212,18 @@ impl Planner<'_> {
     fn add_commands(&mut self, context: &Context<'_>) -> usize {
         let command_width = (self.room / 3).clamp(COMMAND_WIDTHS.0, COMMAND_WIDTHS.1);
         let mut by_rank: Vec<_> = self.slots.iter_mut().collect();
-        // The word on a no-op matters less than any command.
+        // The word on a no-op matters less than any command, unless the no-op has just replaced one.
         let rows = &self.picture.rows;
         let has_only_noops = |index: Index| {
             rows.iter().filter_map(|row| row.log.tile(index)).all(|it| it.content == Content::Noop)
         };
-        by_rank.sort_by_cached_key(|slot| (has_only_noops(slot.index), slot.command_order));
+        let is_replacement = |index: Index| {
+            rows.iter()
+                .any(|row| row.log.deleted.as_ref().is_some_and(|it| it.first.index == index))
+        };
+        by_rank.sort_by_cached_key(|slot| {
+            (has_only_noops(slot.index) && !is_replacement(slot.index), slot.command_order)
+        });
         let (mut count, mut used) = (0, 0_u16);
         for slot in by_rank {
             if used.saturating_add(COMMAND_COLUMN_MIN) > self.room {

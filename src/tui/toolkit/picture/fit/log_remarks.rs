@@ -30,7 +30,11 @@ pub(super) fn tag(context: &Context<'_>, row: &Row<'_>) -> Option<Remark> {
     let hangs_first =
         index.is_some_and(|index| index < row.log.last_index) && context.seating.pitch > 1;
     let wordings = vec![
-        Wording { behind_log: behind(phrase).filter(|_| !hangs_first), hanging, on_branch: None },
+        Wording {
+            behind_log: behind(phrase).filter(|_| !hangs_first),
+            hanging,
+            ..Wording::default()
+        },
         Wording { behind_log: behind(predicate.as_ref().unwrap_or(phrase)), ..Wording::default() },
     ];
     Some(Remark { index: *index, wordings })
@@ -78,12 +82,9 @@ fn rejection(picture: &Picture<'_>, row: &Row<'_>) -> Option<Remark> {
     };
     let alike = checks(picture).iter().filter(|it| (it.prev, it.result) == (prev, result));
     let servers: NodeSet = alike.map(|check| check.follower).collect();
+    let verb = if servers.len() == 1 { "has" } else { "have" };
     let wording = |object: String| {
-        if servers.len() == 1 {
-            return own(format!("has {object}"));
-        }
-        let phrase = Phrase::of(format!("{} have {object}", short_names(servers)), Ink::Alert);
-        Wording { behind_log: Some(phrase.clone()), hanging: Some(phrase), on_branch: None }
+        about_all(row, servers, Phrase::of(format!("{verb} {object}"), Ink::Alert))
     };
     let objects =
         [format!("term {other} at #{index}, not {term}"), format!("term {other}, not {term}")];
@@ -95,21 +96,40 @@ fn rejection(picture: &Picture<'_>, row: &Row<'_>) -> Option<Remark> {
 
 fn deletion(context: &Context<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Remark {
     let picture = context.picture;
-    let ink = if deleted.is_loss { Ink::Alert } else { Ink::Label };
+    let ink = if deleted.is_loss { Ink::Alert } else { Ink::Text };
     let indexes = picture.written_range(deleted.first.index, deleted.last.index);
     let old_term = deleted.first.term;
     let cause = deleted.replacing_term.map(|term| format!(": term {old_term}, not {term}"));
     let cause = cause.unwrap_or_default();
+    let verb = Phrase::of(format!("{} ", deleted.verb()), ink);
     let wording = |(name, cause): (&str, &str)| {
-        let verb = Phrase::of(format!("{} ", deleted.verb()), ink);
-        Wording::about(&row.name, verb.and(name, Ink::Struck).and(cause, ink))
+        let object = Phrase::of(name, Ink::Struck).and(cause, ink);
+        let lead = Phrase::of(format!("{} ", row.name), ink).then(&verb);
+        Wording {
+            below_entry: Some([lead, object.clone()]),
+            ..Wording::about(&row.name, verb.clone().then(&object))
+        }
     };
     let parts = [(&*deleted.name, &*cause), (&*indexes, &*cause), (&*indexes, "")];
     let mut wordings: Vec<_> = parts.map(wording).into();
+    // Drop the cause, which Now also gives, before moving the command away from its column.
+    let without_cause =
+        Wording { below_entry: wording((&deleted.name, "")).below_entry, ..Wording::default() };
+    let hanging = Wording { hanging: wordings[0].hanging.take(), ..Wording::default() };
+    wordings.splice(1..1, [without_cause, hanging]);
     wordings.push(Wording::behind_log(
         Phrase::of(format!("{} ", context.drawing.theme.signs.lost), ink).and(indexes, Ink::Struck),
     ));
     Remark { index: Some(deleted.first.index), wordings }
+}
+
+/// A predicate that is true of `servers`, the first of which has this row.
+fn about_all(row: &Row<'_>, servers: NodeSet, predicate: Phrase) -> Wording {
+    if servers.len() == 1 {
+        return Wording::about(&row.name, predicate);
+    }
+    let Wording { hanging, .. } = Wording::about(&short_names(servers), predicate);
+    Wording { behind_log: hanging.clone(), hanging, ..Wording::default() }
 }
 
 fn lost_snapshot(picture: &Picture<'_>, row: &Row<'_>) -> Option<Remark> {

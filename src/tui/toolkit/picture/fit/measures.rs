@@ -9,7 +9,7 @@ use std::ops::Range;
 /// From each width on: the columns of a branch, and those of a timer with its number.
 const SIZES: [(u16, u16, u16); 6] =
     [(160, 24, 17), (120, 16, 10), (100, 14, 9), (80, 9, 6), (60, 6, 6), (0, 2, 6)];
-/// From this width on, the timer stands apart from its neighbours, and a trace's rows say what is applied.
+/// From this width on, the timer and the logs stand apart from their neighbours, and a trace's rows say what is applied.
 const WIDE: u16 = 100;
 /// `CANDIDATE`.
 const ROLE_WIDTH: u16 = 9;
@@ -60,7 +60,8 @@ impl Measures {
         let plate = branch.end..term.end + 1;
         let timer = after(plate.end + gap.max(picture.is_trace().into()), timer_width);
         let applied = after(timer.end + applied_width.min(1), applied_width);
-        let logs = (applied.end + 1 + gap).min(area.right())..area.right();
+        let logs_end = area.right() - gap;
+        let logs = (applied.end + 1 + gap).min(logs_end)..logs_end;
         Self { trunk: area.x, branch, plate, name, role, term, timer, applied, logs }
     }
 }

@@ -10,7 +10,9 @@ use crate::tui::toolkit::picture::{Compared, Message, Picture, Row, Transit, Wir
 pub(super) struct WireMessage<'a> {
     pub(super) wire: &'a Wire,
     pub(super) message: &'a Message,
-    is_chosen: bool,
+    pub(super) is_chosen: bool,
+    /// The picture is about another message.
+    is_beside_chosen: bool,
 }
 
 /// The messages that are drawn, most important first: the chosen one, then the notable ones in the order of arrival.
@@ -20,8 +22,9 @@ pub(super) fn in_order<'a>(picture: &'a Picture<'a>) -> Vec<WireMessage<'a>> {
     let mut traffic = Vec::new();
     for wire in &picture.network.wires {
         for message in &wire.messages {
-            let item =
-                WireMessage { wire, message, is_chosen: picture.subject == Some(message.number) };
+            let is_chosen = picture.subject == Some(message.number);
+            let is_beside_chosen = picture.subject.is_some() && !is_chosen;
+            let item = WireMessage { wire, message, is_chosen, is_beside_chosen };
             let is_doomed = wire.fault.is_some() || picture.row(wire.to).is_some_and(Row::is_down);
             let is_explained =
                 (message.is_routine && is_doomed) || picture.network.separates(wire.from, wire.to);
@@ -35,7 +38,8 @@ pub(super) fn in_order<'a>(picture: &'a Picture<'a>) -> Vec<WireMessage<'a>> {
             Transit::Moving { due, .. } => due,
             Transit::Held | Transit::Arrived | Transit::Lost => Tick(u64::MAX),
         };
-        (!item.is_chosen, item.message.is_routine, item.is_lost(), due, item.message.number)
+        let Message { is_routine, contents, number, .. } = item.message;
+        (!item.is_chosen, *is_routine, contents.is_none(), item.is_lost(), due, *number)
     });
     traffic
 }
@@ -49,6 +53,12 @@ pub(super) fn part_of(length: u16, fraction: f64) -> u16 {
 impl WireMessage<'_> {
     pub(super) fn is_lost(&self) -> bool {
         self.message.transit == Transit::Lost
+    }
+
+    /// Whether both are notable messages of one kind on one wire, such as a message and its copy.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        let likeness = |it: &Self| (it.wire.from, it.wire.to, it.message.kind);
+        likeness(self) == likeness(other) && !self.message.is_routine && !self.is_lost()
     }
 
     pub(super) fn is_reply(&self) -> bool {
@@ -83,6 +93,8 @@ impl WireMessage<'_> {
     pub(super) fn ink(&self) -> Ink {
         if self.is_chosen {
             Ink::Subject
+        } else if self.is_beside_chosen {
+            Ink::Label
         } else if self.is_lost() || self.is_refusal() {
             Ink::Alert
         } else {

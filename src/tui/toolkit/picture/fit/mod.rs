@@ -92,7 +92,7 @@ pub fn rows(drawing: Drawing<'_>, area: Rect) -> Placed {
 }
 
 /// The servers of a run in few columns: `s1,3-5`.
-fn short_names(servers: NodeSet) -> String {
+pub(crate) fn short_names(servers: NodeSet) -> String {
     let numbers: Vec<u64> = servers.iter().map(|NodeId(number)| number).collect();
     let run_text = |run: &[u64]| match run {
         [first, _, .., last] => format!("{first}-{last}"),

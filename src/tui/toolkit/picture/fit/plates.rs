@@ -7,7 +7,7 @@ use crate::raft::node::Role;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::picture::placed::{Ink, Part, Placed};
 use crate::tui::toolkit::picture::{Condition, Row, Source, Timer, TimerState};
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
 /// The timer that runs out first stands out for this many ticks.
 const FIRST_TIMER_TICKS: u64 = 9;
@@ -33,10 +33,8 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
         }
     }
     let selected = context.picture.selection.and_then(|it| context.seating.seat(it.server));
-    placed.band = selected.map(|seat| {
-        let width = context.measures.logs.start - placed.area.x;
-        Rect { y: seat.y, height: 1, width, ..placed.area }
-    });
+    let marker = selected.map(|seat| Position::new(context.measures.plate.start, seat.y));
+    placed.marker = marker.filter(|it| placed.area.contains(*it));
 }
 
 fn place_headings(context: &Context<'_>, placed: &mut Placed) {

@@ -18,6 +18,8 @@ use ratatui::layout::Rect;
 pub(super) struct Wording {
     pub(super) behind_log: Option<Phrase>,
     pub(super) hanging: Option<Phrase>,
+    /// For the line below, without a hook: the second phrase begins below the entry, and the first leads up to it.
+    pub(super) below_entry: Option<[Phrase; 2]>,
     /// For a branch that carries no message.
     pub(super) on_branch: Option<Phrase>,
 }
@@ -38,7 +40,7 @@ impl Wording {
     /// A predicate, such as `has no #5`. It gets a subject where it hangs.
     pub(super) fn about(subject: &str, predicate: Phrase) -> Self {
         let hanging = Phrase::of(format!("{subject} "), predicate.first_ink()).then(&predicate);
-        Self { behind_log: Some(predicate), hanging: Some(hanging), on_branch: None }
+        Self { behind_log: Some(predicate), hanging: Some(hanging), ..Self::default() }
     }
 }
 
@@ -94,6 +96,7 @@ fn on_own_row(
 ) -> Spot {
     let behind = wording.behind_log.as_ref().and_then(|it| behind_log(context, seat, it, placed));
     behind
+        .or_else(|| below_entry(context, seat, index?, wording.below_entry.as_ref()?, placed))
         .or_else(|| hanging(context, seat, index, wording.hanging.as_ref()?, placed))
         .or_else(|| on_branch(context, seat, wording.on_branch.as_ref()?, placed))
 }
@@ -123,6 +126,19 @@ fn behind_log(context: &Context<'_>, seat: &Seat<'_>, phrase: &Phrase, placed: &
     let logs_start = context.measures.logs.start;
     let position = (if end > logs_start { end + 2 } else { logs_start + 1 }, seat.y);
     fits(placed, position, phrase).then(|| (position, phrase.clone()))
+}
+
+fn below_entry(
+    context: &Context<'_>,
+    seat: &Seat<'_>,
+    index: Index,
+    [lead, rest]: &[Phrase; 2],
+    placed: &Placed,
+) -> Spot {
+    let y = context.seating.line_below(seat)?;
+    let phrase = Phrase::of(" ", Ink::Label).then(lead).then(rest).and(" ", Ink::Label);
+    let x = term_x(context, placed.column_of(index)?).checked_sub(1 + lead.width())?;
+    placed.is_free((x, y), phrase.width()).then_some(((x, y), phrase))
 }
 
 /// The hook stands below the entry or the role. The text follows it, or else comes before it.

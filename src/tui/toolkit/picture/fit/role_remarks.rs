@@ -26,11 +26,8 @@ pub(super) fn of(context: &Context<'_>, row: &Row<'_>) -> Remark {
         Some(condition) => wording(condition.clone().and("; ", Ink::Label).then(fact)),
         None => wording(fact.clone()),
     };
-    let mut detailed = detailed.as_ref().map(after_condition);
-    // A meter directly above the next log would look like a part of it.
-    if let Some(detailed) = detailed.as_mut().filter(|_| context.seating.pitch <= 2) {
-        detailed.hanging = None;
-    }
+    // A meter between two logs would look like a part of them.
+    let detailed = detailed.as_ref().map(|it| Wording { hanging: None, ..after_condition(it) });
     let mut wordings: Vec<_> =
         detailed.into_iter().chain(plain.as_ref().map(after_condition)).collect();
     wordings.extend(condition.map(wording));
@@ -64,7 +61,7 @@ fn condition(picture: &Picture<'_>, row: &Row<'_>) -> Option<Phrase> {
         // A traced leader may have stepped down without a word.
         _ if picture.is_trace() => return None,
         (Some(Condition::Stale), _) => {
-            (format!("does not know of term {}", highest_term?), Ink::Warning)
+            (format!("does not know of term {}", highest_term?), Ink::Text)
         }
         (_, Some(cut_off)) => {
             let text = match cut_off.direction {
@@ -72,7 +69,7 @@ fn condition(picture: &Picture<'_>, row: &Row<'_>) -> Option<Phrase> {
                 Direction::Incoming => "hears no majority",
                 Direction::Both => "is cut off from a majority",
             };
-            (text.to_owned(), Ink::Warning)
+            (text.to_owned(), Ink::Text)
         }
         (Some(Condition::Transferring(to)), _) => (format!("hands over to {to}"), Ink::Text),
         (Some(Condition::Removed), _) => ("was removed".to_owned(), Ink::Label),
@@ -94,7 +91,7 @@ fn facts(context: &Context<'_>, row: &Row<'_>) -> Facts {
             .filter(|votes| !votes.is_joint())
             .map(|_| Phrase::of(counted.amount(), Ink::Strong));
         Facts { detailed, plain: Some(plain), brief }
-    } else if let Some(vote) = row.open_vote.filter(|_| row.follows.is_none()) {
+    } else if let Some(vote) = row.open_vote.filter(|it| it.candidate != row.server) {
         vote_facts(context.picture, vote, row.term.unwrap_or_default())
     } else {
         let text =

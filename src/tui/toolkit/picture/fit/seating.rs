@@ -22,8 +22,6 @@ pub(super) struct Seating<'a> {
     pub(super) pitch: u16,
     /// The lines between two groups.
     pub(super) splits: Vec<u16>,
-    /// The lines above and below a server that is cut off alone.
-    pub(super) isolation_lines: Vec<u16>,
     /// Where rows are one line apart, the line that all of them share for their remarks.
     pub(super) shared_line: Option<u16>,
     /// Whether rows are left out above the first seat, and below the last.
@@ -61,29 +59,19 @@ impl<'a> Seating<'a> {
         let heading_gap = u16::from(has_spare_line && pitch > 1);
         let is_tall = pitch == PITCH_MAX;
 
-        let (mut splits, mut isolation_lines) = (Vec::new(), Vec::new());
+        let mut splits = Vec::new();
         let mut top = area.y + 1 + heading_gap;
         for position in 0..seats.len() {
-            if let Some(above) = position.checked_sub(1).map(|above| seats[above]) {
-                if above.group != seats[position].group && pitch + split_lines > 1 {
-                    top += split_lines;
-                    splits.push(top - 1);
-                } else if (above.is_alone || seats[position].is_alone) && pitch > 1 {
-                    isolation_lines.push(top - 1);
-                }
+            let begins_group = position > 0 && seats[position - 1].group != seats[position].group;
+            if begins_group && pitch + split_lines > 1 {
+                top += split_lines;
+                splits.push(top - 1);
             }
             seats[position].y = top + u16::from(is_tall);
             top += pitch;
         }
         let shared_line = if has_spare_line { Some(top) } else { splits.first().copied() };
-        Self {
-            seats,
-            pitch,
-            splits,
-            isolation_lines,
-            has_more,
-            shared_line: shared_line.filter(|_| pitch == 1),
-        }
+        Self { seats, pitch, splits, has_more, shared_line: shared_line.filter(|_| pitch == 1) }
     }
 
     pub(super) fn seat(&self, server: NodeId) -> Option<&Seat<'a>> {

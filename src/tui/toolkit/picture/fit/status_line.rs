@@ -56,9 +56,9 @@ fn item_width(text: &str) -> u16 {
 /// `rows` are the placed rows, whose marks the legend explains.
 pub fn status_line(picture: &Picture<'_>, rows: &Placed, theme: &Theme, area: Rect) -> Placed {
     let mut placed = Placed::new(area);
-    let mut x = area.x + 1;
+    let mut x = area.x;
     if let Some(clock) = picture.clock {
-        x = place_clock(picture, clock, (x, area.y), &mut placed);
+        x = place_clock(picture, clock, (x + 1, area.y), &mut placed);
     }
     let items = items(picture, theme);
     let texts = chosen_texts(&items, area.right().saturating_sub(x));
@@ -93,14 +93,12 @@ fn place_clock(
     let (pace, ink) = match (clock.pace, clock_notice(picture)) {
         (_, Some(Notice::Live)) => ("LIVE".to_owned(), Ink::Strong),
         (_, Some(_)) => ("IN PAST".to_owned(), Ink::Warning),
-        (Pace::Still, _) => (String::new(), Ink::Label),
         (Pace::Paused, _) => ("PAUSED".to_owned(), Ink::Strong),
         (Pace::Running(speed), _) => (format!("RUN {speed}"), Ink::Label),
         (Pace::Slowed, _) => ("SLOW".to_owned(), Ink::Label),
     };
     let tick = format!("{}tick {}", if clock.is_mid_tick { "in " } else { "" }, clock.tick);
-    let pace = if pace.is_empty() { pace } else { format!("{pace:PACE_WIDTH$} ") };
-    let x = placed.put((x, y), pace, ink, Part::Clock);
+    let x = placed.put((x, y), format!("{pace:PACE_WIDTH$} "), ink, Part::Clock);
     placed.put((x, y), format!("{tick:TICK_WIDTH$} "), Ink::Text, Part::Clock)
 }
 

@@ -1,4 +1,5 @@
 //! Places the network beside the rows: a trunk for each side, a branch for each running server, and what travels on it.
+//! A server that is down has a branch only while a message is on it.
 //!
 //! A *speaker* is a server that sends requests. A message is drawn on the branch of the end that is not a speaker. If both
 //! or neither are, it is on the branch of the server that is asked.
@@ -17,15 +18,16 @@ use std::ops::Range;
 /// With this many cells to spare, a label has a space on each side, and can still slide.
 const PADDED_LABEL_ROOM: u16 = 4;
 
+/// On a shorter branch, a name beside a fault would leave no room for messages.
+const NAMED_FAULT_WIDTH_MIN: u16 = 9;
+
 pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
     let Context { seating, measures, .. } = context;
     let dashed = context.drawing.theme.signs.dashed;
     let right = placed.area.right().saturating_sub(1);
-    let splits = seating.splits.iter().map(|y| (measures.trunk, *y));
-    for (x, y) in
-        splits.chain(seating.isolation_lines.iter().map(|y| (measures.branch.start + 1, *y)))
-    {
-        let area = Rect { x, y, width: right.saturating_sub(x), height: 1 };
+    for &y in &seating.splits {
+        let area =
+            Rect { x: measures.trunk, y, width: right.saturating_sub(measures.trunk), height: 1 };
         placed.add_line(area, dashed, split_ink(context), Part::Split);
     }
     let mut traffic = messages::in_order(context.picture);
@@ -37,7 +39,10 @@ pub(super) fn place(context: &Context<'_>, placed: &mut Placed) {
         for seat in group {
             let own: Vec<_> =
                 traffic.extract_if(.., |it| is_on_branch(context, it, seat)).collect();
-            let free = place_branch(context, seat, &speakers, placed);
+            if seat.row.is_down() && own.is_empty() {
+                continue;
+            }
+            let free = place_branch(context, seat, &speakers, own.is_empty(), placed);
             place_messages(context, seat, &speakers, &own, free, placed);
         }
     }
@@ -97,20 +102,23 @@ fn place_branch(
     context: &Context<'_>,
     seat: &Seat<'_>,
     speakers: &[&Row<'_>],
+    is_idle: bool,
     placed: &mut Placed,
 ) -> Range<u16> {
     let (branch, row) = (&context.measures.branch, seat.row);
-    if row.is_down() {
-        return branch.clone();
-    }
     let signs = context.drawing.theme.signs;
-    let (symbol, ink) = match branch_ink(context, seat, speakers) {
+    let (symbol, ink) = match branch_ink(context, seat, speakers).filter(|_| !row.is_down()) {
         Some(ink) => (signs.rules[0], ink),
         None => (signs.dashed, Ink::Rule),
     };
     let area = Rect { x: branch.start, y: seat.y, width: width(branch), height: 1 };
     placed.add_line(area, symbol, ink, Part::Branch(row.server));
-    let Some((text, ink)) = fault(context, seat, speakers) else { return branch.clone() };
+    let Some((text, ink)) = fault(context, seat, speakers).filter(|_| !row.is_down()) else {
+        return branch.clone();
+    };
+    let worded = format!("{text} no link");
+    let text =
+        if seat.is_alone && is_idle && columns(&worded) <= area.width { worded } else { text };
     placed.put_within((area.x, area.y), area.width, text, ink, Part::Fault(row.server))..branch.end
 }
 
@@ -120,8 +128,11 @@ fn branch_ink(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> 
     if row.is_speaker() {
         return Some(wire_ink(row));
     }
+    // A question hides whom a server follows.
+    let is_unknown = row.follows.is_none() && !row.is_leaderless && !seat.is_alone;
+    let neutral = is_unknown.then_some(Ink::Rule);
     let Some(backed) = row.follows.or(row.open_vote.map(|vote| vote.candidate)) else {
-        return (!row.is_leaderless && !seat.is_alone).then_some(Ink::Rule);
+        return neutral;
     };
     let Some(speaker) = context.picture.row(backed) else { return Some(Ink::Rule) };
     let network = &context.picture.network;
@@ -131,10 +142,11 @@ fn branch_ink(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> 
         && speaker.term == row.term
         && speakers.iter().any(|it| it.server == backed)
         && !(is_cut(backed, row.server) && is_cut(row.server, backed));
-    is_reached.then(|| wire_ink(speaker))
+    is_reached.then(|| wire_ink(speaker)).or(neutral)
 }
 
-/// The mark for the faults of the links between a server and the speakers of its side.
+/// The mark for the faults of the links between a server and the speakers of its side. If it concerns one of several
+/// speakers, it names that one.
 fn fault(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Option<(String, Ink)> {
     let signs = context.drawing.theme.signs;
     if seat.is_alone {
@@ -143,19 +155,28 @@ fn fault(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Optio
     let (network, server) = (&context.picture.network, seat.row.server);
     // A link between two speakers is drawn on the branch of the later one.
     let others = speakers.iter().filter(|it| !seat.row.is_speaker() || it.server < server);
-    let faults =
-        others.map(|it| (network.fault(it.server, server), network.fault(server, it.server)));
-    let faults: Vec<_> = faults.collect();
     let [leaves, arrives] = signs.arrowheads;
     let mark = |sign: char, ink: Ink, is_meant: fn(LinkFault) -> bool| {
-        let has_incoming = faults.iter().any(|(incoming, _)| incoming.is_some_and(is_meant));
-        let has_outgoing = faults.iter().any(|(_, outgoing)| outgoing.is_some_and(is_meant));
-        match (has_incoming, has_outgoing) {
-            (true, true) => Some((sign.to_string(), ink)),
-            (true, false) => Some((format!("{sign}{arrives}"), ink)),
-            (false, true) => Some((format!("{leaves}{sign}"), ink)),
-            (false, false) => None,
-        }
+        let has_fault = |from, to| network.fault(from, to).is_some_and(is_meant);
+        let has_incoming = |other: &&&Row<'_>| has_fault(other.server, server);
+        let has_outgoing = |other: &&&Row<'_>| has_fault(server, other.server);
+        let affected: Vec<_> =
+            others.clone().filter(|it| has_incoming(it) || has_outgoing(it)).collect();
+        let symbols = match (affected.iter().any(has_incoming), affected.iter().any(has_outgoing)) {
+            (true, true) => sign.to_string(),
+            (true, false) => format!("{sign}{arrives}"),
+            (false, true) => format!("{leaves}{sign}"),
+            (false, false) => return None,
+        };
+        Some(match affected[..] {
+            [other]
+                if speakers.len() > 1
+                    && width(&context.measures.branch) >= NAMED_FAULT_WIDTH_MIN =>
+            {
+                (format!("{symbols} {}", context.picture.name(other.server)), ink)
+            }
+            _ => (symbols, ink),
+        })
     };
     mark(signs.lost, Ink::Alert, |fault| fault != LinkFault::Hold)
         .or_else(|| mark(signs.held, Ink::Warning, |fault| fault == LinkFault::Hold))
@@ -172,7 +193,8 @@ fn is_on_branch(context: &Context<'_>, item: &WireMessage<'_>, seat: &Seat<'_>) 
     server == seat.row.server
 }
 
-/// Every message is an arrowhead, unless it would touch a more important one. The first of `traffic` also has its label.
+/// Every message is an arrowhead, and the first of `traffic` also has its label. If two would touch, the less important
+/// one is left out, or moved aside if the other one would otherwise stand for both.
 fn place_messages(
     context: &Context<'_>,
     seat: &Seat<'_>,
@@ -183,7 +205,7 @@ fn place_messages(
 ) {
     let room = free.end.saturating_sub(free.start);
     let signs = context.drawing.theme.signs;
-    let mut taken: Vec<Range<u16>> = Vec::new();
+    let mut taken: Vec<(Range<u16>, &WireMessage<'_>)> = Vec::new();
     for item in traffic {
         let is_leaving = item.wire.from == seat.row.server;
         let [leaves, arrives] = signs.arrowheads;
@@ -198,11 +220,27 @@ fn place_messages(
         let Some(travel_width) = room.checked_sub(columns(&text)) else { return };
         let travelled = messages::part_of(travel_width, (context.drawing.progress)(item.message));
         let x = free.start + if is_leaving { travel_width - travelled } else { travelled };
-        let end = x + columns(&text);
-        if taken.iter().all(|other| end < other.start || other.end < x) {
-            placed.put((x, seat.y), text, item.ink(), Part::Message(item.message.number));
-            taken.push(x..end);
-        }
+        let wanted = x..x + columns(&text);
+        let touched = taken
+            .iter()
+            .position(|(other, _)| wanted.end >= other.start && other.end >= wanted.start);
+        let cells = match touched.map(|position| &taken[position]) {
+            None => wanted,
+            Some((cells, other)) if item.is_like(other) => {
+                let is_free =
+                    |x: &u16| free.contains(x) && taken.iter().all(|(it, _)| !it.contains(x));
+                let Some(x) = [cells.end, cells.start.saturating_sub(1)].into_iter().find(is_free)
+                else {
+                    continue;
+                };
+                x..x + 1
+            }
+            Some(_) => continue,
+        };
+        let is_doomed = seat.row.is_down() && !is_leaving && !item.is_lost() && !item.is_chosen;
+        let ink = if is_doomed { Ink::Faint } else { item.ink() };
+        placed.put((cells.start, seat.y), text, ink, Part::Message(item.message.number));
+        taken.push((cells, item));
     }
 }
 
@@ -236,9 +274,14 @@ fn labels(
         .iter()
         .map(|word| if is_leaving { format!("{head} {word}") } else { format!("{word} {head}") });
     match speakers {
-        [speaker] if speaker.server == other => bare.collect(),
+        // A reply from the speaker needs its name, or it would look like a request.
+        [speaker] if speaker.server == other && is_leaving == item.is_reply() => bare.collect(),
         // A label without a name would be taken for that speaker's. Another pane names both ends of the subject.
-        [_] if context.picture.subject != Some(item.message.number) => named.collect(),
+        [speaker]
+            if speaker.server != other && context.picture.subject != Some(item.message.number) =>
+        {
+            named.collect()
+        }
         _ => named.chain(bare).collect(),
     }
 }

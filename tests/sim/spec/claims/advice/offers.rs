@@ -16,7 +16,6 @@ use granary::explain::why::WhyQuestion;
 use granary::ids::{NodeId, NodeSet};
 use granary::node::event::CampaignCause;
 use granary::node::{Event, Role};
-use granary::tui::state::Pane;
 use std::cmp::Reverse;
 
 /// An offer that was followed.
@@ -234,7 +233,7 @@ impl Followed<'_> {
 type Offer = (String, String);
 
 fn now_pane(window: &mut TestWindow) -> (String, Vec<Offer>) {
-    let mut lines = lines_in(&window.frame(), window.layout().inner(Pane::Now));
+    let mut lines = lines_in(&window.frame(), window.layout().summary());
     let last = lines.pop().filter(|line| line.starts_with('[')).unwrap_or_default();
     let offers = last.split('[').filter_map(|offer| offer.split_once("] "));
     let offers = offers.map(|(keys, words)| (keys.replace(" then ", " "), words.trim().to_owned()));

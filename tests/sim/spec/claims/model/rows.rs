@@ -207,10 +207,10 @@ impl Judge<'_> {
         same("its followers", &shown.collect(), &expected)?;
 
         let counts = leads && self.is_observer();
-        let index = s.commit + 1;
-        let oldest = s.memory.entry(index).filter(|_| counts).map(|entry| (index, entry.term));
+        let index = s.counted_index();
+        let counted = s.memory.entry(index).filter(|_| counts).map(|entry| (index, entry.term));
         let position = row.copies.map(|(entry, _)| (entry.index.0, entry.term.0));
-        same("its oldest uncommitted entry", &position, &oldest)?;
+        same("the entry that it counts", &position, &counted)?;
         if let Some((_, copies)) = row.copies {
             self.tally("its copies", copies, s, &s.holders(index))?;
             self.coverage.judged("copies");

@@ -1,4 +1,4 @@
-//! Picks the row whose reason the Why pane shows: the main event of the current milestone, or else the most important
+//! Picks the row whose reason the Now pane shows: the main event of the current milestone, or else the most important
 //! event of the frame's subject or of the user's last step. It may not be the newest.
 
 use crate::session::milestones::{KeyEvent, KeyRank, Milestone};
@@ -68,7 +68,7 @@ pub(super) enum MainRow<'a> {
 
 /// Whether the pane chooses the row of its cursor. It does until the user focuses the pane or moves the cursor.
 pub(super) fn is_automatic(view: &View<'_>) -> bool {
-    view.ui.causes.follows_newest() && view.ui.selection.focused_pane() != Pane::Why
+    view.ui.causes.follows_newest() && view.ui.selection.focused_pane() != Pane::Now
 }
 
 /// Returns the main row among those from `first_row` on. `None` if there are none, or if the user chooses the row.
