@@ -22,8 +22,7 @@ const MIDDLE_WIDTH: u16 = 59;
 const VARIABLES_HEIGHT: u16 = 6;
 const STORE_HEIGHT_MIN: u16 = 5;
 const MESSAGES_HEIGHT_MIN: u16 = 8;
-/// The lines that the lower panes keep before rows are more than two lines apart: normally, and on the largest screens
-/// once the user has asked for a diagram, a text or a step.
+/// The lines that the lower panes keep before rows are more than two lines apart: on most screens, and on the largest.
 const LOWER_HEIGHT_AMPLE: u16 = 20;
 const LOWER_HEIGHT_FULL: u16 = 30;
 /// A diagram that the user has not asked for leaves this height to the Now pane.
@@ -83,9 +82,7 @@ impl Layout {
         let height = |pitch: u16| rows_height(needs.servers, pitch).saturating_add(1);
         let lower_height = |pitch: u16| match self.class {
             _ if pitch <= 2 || needs.reading_kind == ReadingKind::Presenter => needs.lower_height,
-            SizeClass::Full if needs.is_diagram_chosen || needs.lower_height >= PAGE_HEIGHT_MAX => {
-                LOWER_HEIGHT_FULL
-            }
+            SizeClass::Full => LOWER_HEIGHT_FULL,
             _ if needs.diagram == Some(Pane::States) => {
                 LOWER_HEIGHT_AMPLE + STATES_HEIGHT_LABELLED / 2
             }
