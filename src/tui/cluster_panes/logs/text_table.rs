@@ -55,10 +55,10 @@ fn store_lines(picture: &Picture<'_>, shortener: Shortener<'_>) -> Vec<String> {
     }
     let text = |bytes| shortener.text(bytes, COMMAND_WIDTH);
     let contents = |store: &Store<'_>| {
-        let mut pairs: Vec<_> = keys.iter().zip(&store.values).collect();
+        let mut pairs: Vec<_> = keys.iter().zip(store).collect();
         pairs.sort_unstable_by_key(|(key, _)| *key);
         let pairs = pairs.into_iter().map(|(key, value)| match value {
-            Some(value) => format!("{}={}", text(key), shortener.text(value.bytes, COMMAND_WIDTH)),
+            Some(value) => format!("{}={}", text(key), shortener.text(value, COMMAND_WIDTH)),
             None => format!("no {}", text(key)),
         });
         pairs.collect::<Vec<_>>().join(", ")

@@ -163,7 +163,7 @@ fn network(window: &TraceWindow) -> Network {
     for (moment, ends, content, due) in flights {
         let [Some(from), Some(to)] = ends.map(|name| node_of(window, name)) else { continue };
         let transit = Transit::Moving { sent: Tick(moment as u64), due: Tick(due as u64) };
-        let idle = Wire { from, to, fault: None, latency: 0, messages: Vec::new() };
+        let idle = Wire { from, to, fault: None, messages: Vec::new() };
         wires.entry((from, to)).or_insert(idle).messages.extend(message(moment, content, transit));
     }
     Network { wires: wires.into_values().collect(), unlisted_messages, ..Network::default() }

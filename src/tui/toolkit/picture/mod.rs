@@ -33,7 +33,7 @@ pub use request::{Answer, ClientRequest, Obstacle, RequestState, Wait};
 pub use row::{
     Condition, CutOff, FollowerProgress, Row, Status, Tag, Timer, TimerState, Vote, VoteFate,
 };
-pub use store::{Session, Store, Stores, Value};
+pub use store::{Store, Stores};
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::MessageNumber;

@@ -16,7 +16,7 @@ pub struct Network {
     pub filters: Vec<(LinkFault, String)>,
     /// The ways to name the links that have a latency, longest first.
     pub latency_names: Vec<String>,
-    /// Those with a fault, a latency or a message, by sender and then by receiver.
+    /// Those with a fault or a message, by sender and then by receiver.
     pub wires: Vec<Wire>,
     /// How many messages in flight the wires leave out. They arrive after the others.
     pub unlisted_messages: usize,
@@ -28,8 +28,6 @@ pub struct Wire {
     pub from: NodeId,
     pub to: NodeId,
     pub fault: Option<LinkFault>,
-    /// The ticks that it adds to each message.
-    pub latency: u64,
     /// The one that has just been delivered, those in flight in the order of arrival, and then the lost ones.
     pub messages: Vec<Message>,
 }

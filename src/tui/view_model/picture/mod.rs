@@ -58,7 +58,7 @@ impl<'a> View<'a> {
         let aligned = scope.is_aligned.then(|| self.aligned_indexes(scope.entries_max));
         let row = |node| {
             let log = self.log(node, scope, aligned.as_deref());
-            self.server_row(node, log, &stores, scope)
+            self.server_row(node, log, &stores)
         };
         let mut rows: Vec<_> = self.seen_nodes().map(row).collect();
         self.add_refusals(&mut rows);

@@ -21,7 +21,7 @@ struct Wires(BTreeMap<(NodeId, NodeId), Wire>);
 
 impl Wires {
     fn between(&mut self, from: NodeId, to: NodeId) -> &mut Wire {
-        let idle = || Wire { from, to, fault: None, latency: 0, messages: Vec::new() };
+        let idle = || Wire { from, to, fault: None, messages: Vec::new() };
         self.0.entry((from, to)).or_insert_with(idle)
     }
 }
@@ -64,9 +64,6 @@ impl<'a> View<'a> {
         }
         for link in self.shown_faults() {
             wires.between(link.from, link.to).fault = Some(link.fault);
-        }
-        for (from, to, ticks) in self.cluster.network().slow_links() {
-            wires.between(from, to).latency = ticks;
         }
         Network {
             sides: self.facts.reach.apart(),

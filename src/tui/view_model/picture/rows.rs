@@ -1,6 +1,5 @@
 //! Builds a server's row, with its votes and what it counts as a leader.
 
-use super::Scope;
 use super::timers::lease;
 use crate::raft::ids::NodeId;
 use crate::raft::log::{Entry, HardState};
@@ -21,7 +20,6 @@ impl<'a> View<'a> {
         node: NodeView<'a>,
         log: Log<'a>,
         stores: &Stores<'a>,
-        scope: Scope,
     ) -> Row<'a> {
         let server = node.id();
         let HardState { term, vote } = node.hard_state();
@@ -39,7 +37,7 @@ impl<'a> View<'a> {
             timer: self.timers().timer(server),
             lease: lease(node),
             log,
-            store: super::stores::store(node, stores, scope),
+            store: super::stores::store(node, stores),
             ..Row::new(server, server.to_string(), self.status(node))
         };
         if self.shows().explanations {

@@ -84,7 +84,7 @@ fn a_played_server_sees_only_the_message_that_it_is_asked_about() {
     assert!(window.view().flight_count() > 1);
     with_picture(&mut window, SCOPE, |picture| {
         let [wire] = &picture.network.wires[..] else { panic!("{:?}", picture.network) };
-        assert_eq!((wire.to, wire.fault, wire.latency), (NodeId(3), None, 0));
+        assert_eq!((wire.to, wire.fault), (NodeId(3), None));
         assert!(matches!(&wire.messages[..], [message] if message.contents.is_some()));
         assert!(picture.notices.contains(&Notice::RolePlay {
             server: NodeId(3),

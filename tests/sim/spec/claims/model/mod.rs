@@ -176,6 +176,7 @@ impl<'a> Judge<'a> {
 
         let is_slow = self.truth.latency.highest() > 0 && self.sees_all();
         same("the notice of latency", &notices.contains(&Notice::Latency), &is_slow)?;
+        self.count("latency", is_slow);
         let has_fault = self.picture.network.wires.iter().any(|wire| wire.fault.is_some());
         same("the notice of faults", &notices.contains(&Notice::FaultyLinks), &has_fault)?;
         let offers_return = notices.iter().any(|notice| matches!(notice, Notice::Return { .. }));

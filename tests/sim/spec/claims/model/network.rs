@@ -40,11 +40,6 @@ impl Judge<'_> {
         let cuts = network.wires.iter().filter(|wire| wire.fault == Some(LinkFault::Cut));
         same("the cuts", &cuts.map(link).collect(), &spec.cut)?;
         self.count("cut", !spec.cut.is_empty());
-        let slow = network.wires.iter().filter(|wire| wire.latency > 0);
-        let slow: Vec<_> = slow.map(|wire| (link(wire), wire.latency)).collect();
-        let expected = spec.latency.iter().filter(|((from, to), ticks)| from != to && **ticks > 0);
-        same("the latencies", &slow, &expected.map(|(link, ticks)| (*link, *ticks)).collect())?;
-        self.count("latency", !slow.is_empty());
 
         let mut in_flight = BTreeSet::new();
         for wire in &network.wires {

@@ -1,38 +1,21 @@
-//! Judges the stores: the keys, each server's values and sessions, and which servers agree.
+//! Judges the stores: the keys, each server's values, and which servers agree.
 
 use super::super::super::state::{Server, Verdict};
 use super::{Judge, same};
-use granary::command::Command;
-use granary::log::wire::decode_command;
-use granary::tui::toolkit::picture::{Row, Value};
+use granary::tui::toolkit::picture::Row;
 use std::collections::BTreeSet;
 
-pub const KINDS: &[&str] = &["value", "session", "stores that differ", "keys out of scope"];
+pub const KINDS: &[&str] = &["value", "stores that differ", "keys out of scope"];
 
 impl Judge<'_> {
     pub(super) fn store(&mut self, row: &Row<'_>, s: &Server) -> Verdict {
         same("having a store", &row.store.is_some(), &s.up)?;
         let Some(store) = &row.store else { return Ok(()) };
         let keys = &self.picture.stores.keys;
-        let values: Vec<_> = store.values.iter().map(|it| it.map(|value| value.bytes)).collect();
-        let expected = keys.iter().map(|key| s.store.get(*key).map(Vec::as_slice)).collect();
-        same("its values", &values, &expected)?;
-        same("its number of keys", &store.key_count, &s.store.len())?;
-        let is_safe = self.is_exact() && self.truth.is_safe;
-        for (key, value) in keys.iter().zip(&store.values) {
-            if let Some(value) = value.filter(|value| is_safe || value.term.is_some()) {
-                is_written_by_its_entry(key, value, s)?;
-                self.coverage.judged("value");
-            }
-        }
-        if !is_safe {
-            return Ok(());
-        }
-        same("lastApplied", &store.applied.0, &s.applied)?;
-        let sessions = store.sessions.iter().map(|it| (it.client, (it.number, it.index.0)));
-        let expected: Vec<_> = s.done.clone().into_iter().take(self.scope.keys_max).collect();
-        self.count("session", !expected.is_empty());
-        same("its sessions", &sessions.collect(), &expected)
+        let expected: Vec<_> =
+            keys.iter().map(|key| s.store.get(*key).map(Vec::as_slice)).collect();
+        self.count("value", expected.iter().any(Option::is_some));
+        same("its values", store, &expected)
     }
 
     pub(super) fn keys(&mut self) -> Verdict {
@@ -68,12 +51,4 @@ impl Judge<'_> {
         }
         Ok(())
     }
-}
-
-fn is_written_by_its_entry(key: &[u8], value: Value<'_>, s: &Server) -> Verdict {
-    let entry = s.memory.entry(value.index.0).ok_or("no entry wrote a value")?;
-    let command = Command::Set { key, value: value.bytes };
-    same("the entry of a value", &Some(command), &decode_command(&entry.payload).ok())?;
-    let term = (value.index.0 > s.memory.covered).then_some(entry.term);
-    same("the term of a value", &value.term.map(|term| term.0), &term)
 }
