@@ -14,13 +14,8 @@ use ratatui::text::Line;
 /// Returns the current page for the presenter view, wrapped to the area. After an audience vote, it includes the
 /// replies to all wrong answers, in the longest form that fits.
 pub(crate) fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    let to_lines = |rows| presenter_lines(view, rows, area);
-    for rows in lesson::draw::audience_vote_rows(view).into_iter().flatten() {
-        let lines = to_lines(rows);
-        let nonblank_lines = lines.iter().filter(|line| line.width() > 0).count();
-        if nonblank_lines <= usize::from(area.height) {
-            return lines;
-        }
+    if let Some(lines) = vote_lines(view, area).next() {
+        return lines;
     }
     let mut rows = Vec::new();
     // This view has no heading that would name the play.
@@ -31,7 +26,18 @@ pub(crate) fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
         rows.extend([SheetRow::Bold(words::escaped(&play.name)), SheetRow::blank()]);
     }
     rows.extend(lesson::draw::page_rows(view));
-    to_lines(rows)
+    presenter_lines(view, rows, area)
+}
+
+/// The forms of the page after an audience vote that fit into the area, longest first.
+pub(super) fn vote_lines(view: &View<'_>, area: Rect) -> impl Iterator<Item = Vec<Line<'static>>> {
+    let forms = lesson::draw::audience_vote_rows(view).into_iter().flatten();
+    let forms = forms.map(move |rows| presenter_lines(view, rows, area));
+    forms.filter(move |lines| nonblank_count(lines) <= usize::from(area.height))
+}
+
+pub(super) fn nonblank_count(lines: &[Line<'_>]) -> usize {
+    lines.iter().filter(|line| line.width() > 0).count()
 }
 
 pub(super) fn presenter_lines(

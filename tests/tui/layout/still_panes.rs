@@ -6,6 +6,7 @@ use crate::support::look::{FOCUS_RULE, PLAIN_RULE};
 use crate::support::window::TestWindow;
 use crate::support::window::demonstration::demonstrate;
 use granary::session::{LESSONS, all_shipped};
+use granary::tui::features::presenter::present_lecture;
 use granary::tui::state::Pane;
 use ratatui::layout::Rect;
 
@@ -133,7 +134,7 @@ fn no_pane_moves_at_a_page_turn_of_a_lesson_or_a_figure() {
 #[test]
 fn in_the_presenter_view_the_rows_keep_their_area_at_a_page_turn() {
     for play in LESSONS.iter().chain(lectures()) {
-        for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+        for (width, height) in [(80, 24), (100, 30), (120, 30), (200, 50)] {
             let mut window = TestWindow::shipped(play.name).sized(width, height);
             let first = window.keys("V").layout().inner(Pane::Logs);
             window.press_until("PgDn", |window| {
@@ -152,6 +153,13 @@ fn in_the_presenter_view_the_rows_keep_their_area_at_a_page_turn() {
             });
         }
     }
+}
+
+#[test]
+fn on_a_projector_the_rows_of_a_lecture_take_more_than_half_of_the_screen() {
+    let mut window = TestWindow::shipped("lecture").sized(100, 30);
+    present_lecture(&mut window.app);
+    assert!(window.layout().inner(Pane::Logs).height > 15, "{}", window.shown());
 }
 
 #[test]

@@ -8,7 +8,7 @@ pub(crate) mod slide;
 mod text;
 
 use super::bars::footer;
-use super::reading_column::{page_lines, presenter_lines};
+use super::reading_column::{nonblank_count, page_lines, presenter_lines, vote_lines};
 use crate::session::Page;
 use crate::session::slide_show::PageCounter;
 use crate::tui::cluster_panes::now::offers::ZOOM_LABEL;
@@ -28,28 +28,36 @@ use text::{fit_lines, text_lines};
 
 /// The least height of the text, including its heading.
 const HEIGHT_MIN: u16 = 9;
-/// The height for a play's pages, a step's report, the ring or a change of members. Only an unusually long page needs
-/// more, and moves the rows.
+/// The height for a play's pages in a column of at least [`WIDTH_AMPLE`]. Only an unusually long page needs more, and moves the
+/// rows.
+const HEIGHT_FOR_PAGES: u16 = 10;
+const WIDTH_AMPLE: u16 = 66;
+/// The height for pages in a narrower column, a step's report, the ring or a change of members.
 const HEIGHT_TALL: u16 = 14;
 
 /// The lines that the text should get in a column of this width, including its heading.
 pub(super) fn height(view: &View<'_>, width: u16) -> u16 {
-    let is_tall = view.ui.display.is_tight()
-        || view.diagram() == Some(Pane::Ring)
-        || view.cluster.has_changed_members()
-        || view.shows().has_own_pages;
-    let usual = if is_tall { HEIGHT_TALL } else { HEIGHT_MIN };
+    let usual = if view.ui.display.is_tight() || view.diagram() == Some(Pane::Ring) {
+        HEIGHT_TALL
+    } else if view.shows().has_own_pages {
+        if width >= WIDTH_AMPLE { HEIGHT_FOR_PAGES } else { HEIGHT_TALL }
+    } else if view.cluster.has_changed_members() {
+        HEIGHT_TALL
+    } else {
+        HEIGHT_MIN
+    };
     usual.max(page_height(view, width))
 }
 
-/// The lines that the open text or question needs in a column of this width, including its heading. A task does not
+/// The least lines that the open text or question needs in a column of this width, including its heading. A task does not
 /// count, because it cannot be solved without the picture.
 pub(super) fn page_height(view: &View<'_>, width: u16) -> u16 {
     if !matches!(view.simulation.page(), Some(Page::Text(_) | Page::Question(_))) {
         return 0;
     }
-    let lines = page_lines(view, inside_margins(Rect::new(0, 0, width, HEIGHT_TALL)));
-    1 + cells(lines.iter().filter(|line| line.width() > 0).count())
+    let area = inside_margins(Rect::new(0, 0, width, HEIGHT_TALL));
+    let shortest = vote_lines(view, area).last().unwrap_or_else(|| page_lines(view, area));
+    1 + cells(nonblank_count(&shortest))
 }
 
 fn inside_margins(column: Rect) -> Rect {
