@@ -11,10 +11,9 @@ fn the_store_pane_shows_a_live_servers_keys_if_the_selected_one_is_down() {
     let shown = window.shown();
     let mut rows = shown.lines().skip_while(|row| !row.contains("applied"));
     let (applied, values) = (rows.next().unwrap(), rows.next().unwrap());
-    let cells = applied.chars().zip(values.chars());
-    let cells = cells.skip_while(|cell| *cell != ('a', 'x'));
-    let columns: Vec<_> = cells.filter(|(above, _)| "w#".contains(*above)).collect();
-    assert_eq!(columns, [('w', ' '), ('#', '5'), ('#', '5')], "\n{shown}");
+    let starts = applied.match_indices("down").chain(applied.match_indices('#'));
+    let below = |(start, _)| values.chars().nth(applied[..start].chars().count()).unwrap_or(' ');
+    assert_eq!(starts.map(below).collect::<String>(), " 55", "\n{shown}");
 }
 
 #[test]

@@ -122,6 +122,22 @@ fn at_80x24_six_keys_are_shown_for_both_sides_of_a_partition() {
 }
 
 #[test]
+fn six_keys_are_shown_for_both_sides_even_if_all_have_long_values_that_differ() {
+    let keys = ["car", "city", "fruit", "owner", "pet", "tea"];
+    let writes = |value: &str| keys.map(|key| format!("{key}={value}")).join(" ");
+    let mut window =
+        after(5, &format!("elect s2; settle; submit {}; settle", writes("strawberry")));
+    window.line("split 12|345; elect s3; settle");
+    window.line(&format!("submit s3 {}; settle", writes("watermelon")));
+    let lines = store_lines(&mut window);
+    for key in keys {
+        let has_both =
+            |line: &String| line.starts_with(key) && line.contains(" str") && line.contains(" wat");
+        assert!(lines.iter().any(has_both), "{key}:\n{}", window.shown());
+    }
+}
+
+#[test]
 fn at_80x24_the_store_stays_visible_while_stepping_through_a_write() {
     for servers in [3, 5, 7, 9] {
         let mut window = after(servers, WRITES);

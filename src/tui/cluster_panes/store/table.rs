@@ -21,6 +21,8 @@ const SPREAD_WIDTH_MAX: u16 = 23;
 const GAP: u16 = 2;
 /// Values get rows of their own rather than being truncated to less than this width.
 const TRUNCATED_WIDTH_MIN: u16 = 12;
+/// The same limit if those rows would hide keys.
+const CROWDED_WIDTH_MIN: u16 = 8;
 
 #[derive(Default)]
 pub(super) struct VisibleKeys<'a> {
@@ -80,16 +82,22 @@ impl<'a> Table<'_, 'a> {
         if let Some(grid) = grid.or_else(|| self.group_columns(&stores, &values, columns_width)) {
             return self.layout_in_columns(&names, &values, &grid, left);
         }
-        // Prefer truncated columns, which take less height, unless they are too narrow or rows would show whole values.
+        // Prefer truncated columns, which take less height, unless they are too narrow or rows would show everything.
         let cut_width = ((columns_width + GAP) / store_count).saturating_sub(GAP);
         let label_width = self.label_width();
-        if cut_width >= TRUNCATED_WIDTH_MIN && GAP + label_width + longest > width {
+        let rows = self.layout_in_rows(label_width, longest);
+        let has_row = |position: usize| rows.iter().any(|row| row.position == Some(position));
+        let hides_keys = !self.visible.keys.iter().all(|(position, _)| has_row(*position));
+        let cuts_values = GAP + label_width + longest > width;
+        if (hides_keys && cut_width >= CROWDED_WIDTH_MIN)
+            || (cuts_values && cut_width >= TRUNCATED_WIDTH_MIN)
+        {
             let values = self.values(cut_width);
             if let Some(grid) = self.group_columns(&stores, &values, columns_width) {
                 return self.layout_in_columns(&names, &values, &grid, left);
             }
         }
-        self.layout_in_rows(label_width, longest)
+        rows
     }
 
     fn values(&self, width: u16) -> Vec<KeyValues<'a>> {
