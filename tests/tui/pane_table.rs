@@ -29,7 +29,7 @@ fn a_session_restores_the_focus_of_every_pane() {
 /// What saved runs call each pane that can have the focus.
 const STORED_PANES: [(Pane, &str); 7] = [
     (Pane::Logs, "Servers and logs"),
-    (Pane::Network, "Network"),
+    (Pane::Messages, "Network"),
     (Pane::Time, "Time"),
     (Pane::States, "States"),
     (Pane::Now, "Why"),
@@ -63,9 +63,9 @@ fn the_name_that_any_release_stored_restores_its_pane() {
 fn an_unknown_name_or_that_of_an_overlay_leaves_the_focus_alone() {
     for name in ["Variables", "Now", "Store", "Help", "Lessons and plays"] {
         let mut app = blank_app();
-        app.ui.selection.focus_pane(Pane::Network);
+        app.ui.selection.focus_pane(Pane::Messages);
         app.restore_focus(&format!("s1 {name}"));
-        assert_eq!(app.ui.selection.focused_pane(), Pane::Network, "{name}");
+        assert_eq!(app.ui.selection.focused_pane(), Pane::Messages, "{name}");
     }
 }
 

@@ -116,7 +116,7 @@ impl App {
             }
             // A user who runs past the start of a log does not mean to go back in time.
             Pane::Logs => self.recent_input.last_key() != Some(key),
-            pane => matches!(pane, Pane::Network | Pane::Store),
+            pane => matches!(pane, Pane::Messages | Pane::Store),
         };
         let binding = if is_forward { BindingId::Step } else { BindingId::StepBack };
         steps.then(|| view.keymap.key(binding))

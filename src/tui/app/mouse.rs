@@ -162,8 +162,8 @@ impl App {
             }
             Some(Target::Row(row)) => selection::move_cursor_to_row(self, pane, row),
             Some(Target::Message(row)) => {
-                self.ui.selection.focus_pane(Pane::Network);
-                selection::move_cursor_to_row(self, Pane::Network, row);
+                self.ui.selection.focus_pane(Pane::Messages);
+                selection::move_cursor_to_row(self, Pane::Messages, row);
             }
             Some(Target::Moment(tick)) => {
                 role_play::leave_question(self);

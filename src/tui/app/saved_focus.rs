@@ -7,7 +7,7 @@ use std::fmt::Write;
 /// What a session file calls each pane that can have the focus. These names must stay when a pane's title changes.
 const STORED_PANES: [(Pane, &str); 7] = [
     (Pane::Logs, "Servers and logs"),
-    (Pane::Network, "Network"),
+    (Pane::Messages, "Network"),
     (Pane::Time, "Time"),
     (Pane::States, "States"),
     (Pane::Now, "Why"),

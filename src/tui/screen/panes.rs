@@ -127,7 +127,7 @@ fn shows_focus(ui: &Ui, pane: Pane) -> bool {
         return false;
     }
     if ui.delivery.receiver().is_some() {
-        return pane == Pane::Network;
+        return pane == Pane::Messages;
     }
     let receives_keys = matches!(ui.top_pane(), None | Some(Pane::Text)) && !ui.is_on_text();
     ui.selection.focused_pane() == pane && receives_keys

@@ -80,10 +80,10 @@ impl Cursors {
     pub(crate) fn track_message(&mut self, simulation: &Simulation, focus: Pane, server: NodeId) {
         let cluster = simulation.view();
         let anchor = self.message_anchor.take();
-        if focus != Pane::Network {
+        if focus != Pane::Messages {
             return;
         }
-        let cursor = &mut self.scroll_mut(Pane::Network).cursor;
+        let cursor = &mut self.scroll_mut(Pane::Messages).cursor;
         // If the rows differ, the user has chosen another message.
         if let Some(anchor) = anchor.filter(|anchor| anchor.row == *cursor) {
             let row = if cluster.message_in_flight(anchor.number).is_some() {

@@ -9,8 +9,8 @@ pub enum Pane {
     /// The servers and their logs, one column per index.
     #[default]
     Logs,
-    /// The Messages pane, which lists those in flight. It is on the screen only while it has the focus, or after `<`.
-    Network,
+    /// The list of messages in flight. It is on the screen only while it has the focus, or after `<`.
+    Messages,
     /// The time diagram: who led when.
     Time,
     /// The state diagram of Figure 4.

@@ -138,7 +138,7 @@ impl Ui {
         panes.retain(|pane| pane.can_have_focus());
         // The list of messages appears when it gets the focus, except in a role play.
         let is_playing = self.role_play.played().is_some_and(PlayedServer::is_played);
-        panes.extend((!self.display.is_reduced() && !is_playing).then_some(Pane::Network));
+        panes.extend((!self.display.is_reduced() && !is_playing).then_some(Pane::Messages));
         panes.sort_unstable();
         panes.dedup();
         if back {

@@ -249,7 +249,7 @@ impl<'a> View<'a> {
 
     /// The message in flight that keys act on.
     pub fn focused_message(&self) -> Option<&'a InFlight> {
-        if self.ui.selection.focused_pane() == Pane::Network {
+        if self.ui.selection.focused_pane() == Pane::Messages {
             self.selected_message()
         } else {
             None
@@ -384,13 +384,13 @@ impl<'a> View<'a> {
 
     /// The message in flight under the Messages pane's cursor. `None` if the cursor is on a lost one.
     pub fn selected_message(&self) -> Option<&'a InFlight> {
-        let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
+        let cursor = self.ui.pane_cursor(Pane::Messages, self.message_count());
         self.cluster.flights_by_arrival(cursor).next()
     }
 
     /// The lost message under the Messages pane's cursor, if it is on one.
     pub(crate) fn selected_loss(&self) -> Option<&'a LostMessage> {
-        let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
+        let cursor = self.ui.pane_cursor(Pane::Messages, self.message_count());
         self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)
     }
 

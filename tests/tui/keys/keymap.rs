@@ -191,7 +191,7 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
             || moment.is_typing()
             || moment.playing_as.is_some()
             || !app.ui.causes.follows_newest()
-            || app.ui.selection.focused_pane() == Pane::Network;
+            || app.ui.selection.focused_pane() == Pane::Messages;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
 }

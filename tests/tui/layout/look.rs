@@ -52,7 +52,7 @@ fn only_the_selected_server_is_marked() {
 #[test]
 fn only_the_focused_pane_has_a_heavy_heading() {
     let mut window = after(5, "elect s1; settle").sized(200, 60);
-    let panes = [(Pane::Network, "Messages"), (Pane::Now, "Now")];
+    let panes = [(Pane::Messages, "Messages"), (Pane::Now, "Now")];
     for (focused, name) in panes {
         window.press_until("Tab", |it| it.focused_pane() == focused).sees(&format!("━ {name} ━"));
         for (pane, name) in panes {

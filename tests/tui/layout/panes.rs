@@ -139,9 +139,9 @@ fn panes_stay_on_screen_without_overlap_and_always_include_logs_and_why() {
 fn the_list_of_messages_takes_the_place_of_the_large_store() {
     let mut window = TestWindow::of(5);
     window.keys("1 t K 2 <");
-    assert!(window.layout().place(Pane::Network).is_some(), "{}", window.shown());
+    assert!(window.layout().place(Pane::Messages).is_some(), "{}", window.shown());
     window.keys("1");
-    assert!(window.layout().place(Pane::Network).is_none(), "{}", window.shown());
+    assert!(window.layout().place(Pane::Messages).is_none(), "{}", window.shown());
     assert!(window.layout().place(Pane::Store).is_some(), "{}", window.shown());
 }
 
@@ -150,7 +150,7 @@ fn tab_skips_the_list_of_messages_in_a_role_play() {
     let mut window = TestWindow::of(5);
     window.line("be s2");
     for _ in 0..4 {
-        assert_ne!(window.keys("Tab").focused_pane(), Pane::Network);
+        assert_ne!(window.keys("Tab").focused_pane(), Pane::Messages);
     }
 }
 

@@ -174,6 +174,16 @@ fn a_teachers_question_hides_conflicts_unless_the_text_refers_to_the_mark() {
 }
 
 #[test]
+fn no_branch_singles_out_a_server_while_the_class_is_asked_who_can_win() {
+    let mut window = TestWindow::shipped("lessons/who-may-win");
+    window.press_until("PgDn", |window| window.is_at_question()).sees("can win the next election?");
+    let lines = window.rows().lines;
+    let branches = lines.iter().filter(|line| matches!(line.part, Part::Branch(_)));
+    let looks: Vec<_> = branches.map(|line| (line.symbol, line.ink)).collect();
+    assert_eq!(looks, [looks[0]; 3]);
+}
+
+#[test]
 fn a_split_vote_is_not_announced_on_the_page_before_the_question() {
     let mut window = at_text("lessons/nobody-wins", 4).sized(200, 60);
     window.sees("heard s1 first").misses("split").misses("cannot get enough votes");

@@ -2,6 +2,7 @@
 
 mod never_blank;
 
+use crate::support::look::is_in_marked_row;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::Setup;
@@ -138,7 +139,7 @@ fn without_election_timers_it_does_not_speak_of_them() {
 
 #[test]
 fn it_is_absent_where_it_would_be_in_the_way() {
-    let has_summary = |window: &mut TestWindow| window.layout().has_summary();
+    let has_summary = |window: &mut TestWindow| !window.summary().is_empty();
     let mut window = after(5, "tick 20");
     assert!(has_summary(&mut window) && !has_summary(window.line("be s1")));
     let mut window = after(5, "tick 20");
@@ -153,6 +154,20 @@ fn it_is_absent_where_it_would_be_in_the_way() {
 #[test]
 fn a_click_on_an_offer_presses_its_keys() {
     after(5, "tick 20").keys("4").click_on("[2 then x] crash").sees("s2 crashes");
+}
+
+#[test]
+fn a_click_chooses_the_event_on_its_line_with_or_without_a_blank_line_above() {
+    // The reason of the second run's last event needs the blank line.
+    for last in ["pause s5", "isolate s2; submit tea=mint"] {
+        for (width, height) in [(80, 24), (120, 40)] {
+            let run = format!("elect s2; settle; crash s4; {last}");
+            let mut window = after(5, &run).sized(width, height);
+            let event = if last == "pause s5" { "s4 crashes" } else { "s2 cannot advance" };
+            window.click_on(event).assert_focus(Pane::Now);
+            assert!(is_in_marked_row(&window.shown(), event), "{}", window.shown());
+        }
+    }
 }
 
 #[test]

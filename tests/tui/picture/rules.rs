@@ -218,13 +218,16 @@ fn a_failed_check_marks_both_entries_and_gives_the_terms() {
 }
 
 #[test]
-fn a_deletion_is_no_alert_and_gives_its_cause_where_that_fits() {
+fn a_deletion_strikes_out_only_the_command_and_gives_its_cause_on_the_row_or_in_now() {
     let mut window = after(5, &[WRITTEN, SPLIT, "heal; tick 9"]);
     for (width, ending) in [(80, "(#4)"), (120, "(#4): term 1, not 2")] {
         let sketch = sketch(&mut window, (width, 30));
         let remark = remarks(&sketch, 1);
         assert!(remark.contains(&format!("deleted fruit=fig {ending}")), "{remark}");
-        assert!(sketch.rows.labels.iter().all(|label| label.ink != Ink::Alert));
+        let labels = sketch.rows.labels.iter().filter(|it| it.part == Part::Remark(NodeId(1)));
+        let marked = labels.filter(|label| !matches!(label.ink, Ink::Text | Ink::Label));
+        let marked: Vec<_> = marked.map(|label| (&*label.text, label.ink)).collect();
+        assert_eq!(marked, [("fruit=fig (#4)", Ink::Struck)]);
     }
     window.sees("their #4 was from term 1, not 2");
 }

@@ -78,7 +78,7 @@ fn a_vote_request_marks_the_two_last_entries_unless_the_voter_does_not_look_at_t
 fn the_selected_message_or_the_last_step_is_the_subject_whichever_is_newer() {
     let mut window = TestWindow::of(4).sized(120, 40);
     window.keys("3 t e").sees("s3 → s1 RequestVote");
-    window.keys("Tab").misses("s3 → s1 RequestVote").assert_focus(Pane::Network).sees("1 of 3");
+    window.keys("Tab").misses("s3 → s1 RequestVote").assert_focus(Pane::Messages).sees("1 of 3");
     assert_eq!(subject(&mut window), Some(Subject::new(3, 2, "vote?")));
     assert!(selected_row(&mut window).contains("s3 starts"), "{}", window.shown());
     assert_eq!(subject(window.keys("Down Down")), Some(Subject::new(1, 3, "yes")));

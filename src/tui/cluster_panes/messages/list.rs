@@ -58,14 +58,14 @@ pub(super) fn extent(view: &View<'_>, list: Rect) -> Extent {
 pub(super) fn hit(view: &View<'_>, list: Rect, position: Position) -> Option<usize> {
     let extent = extent(view, list);
     let line = usize::from(position.y - list.y);
-    let index = view.ui.visible_scroll(Pane::Network, extent).top + line;
+    let index = view.ui.visible_scroll(Pane::Messages, extent).top + line;
     if line < extent.page && index < extent.count { Some(index) } else { None }
 }
 
 pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let extent = extent(view, list);
-    let scroll = view.ui.visible_scroll(Pane::Network, extent);
+    let scroll = view.ui.visible_scroll(Pane::Messages, extent);
     // The lost messages follow those in flight.
     let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());

@@ -17,7 +17,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 pub const PANE: PaneRow = PaneRow {
-    pane: Pane::Network,
+    pane: Pane::Messages,
     name: "Messages",
     title,
     rows: list::extent,
@@ -29,7 +29,7 @@ pub const PANE: PaneRow = PaneRow {
         let key = inbox::list_key(
             view,
             view.ui.delivery.receiver()?,
-            layout.inner(Pane::Network),
+            layout.inner(Pane::Messages),
             position,
         )?;
         Some(vec![key])
@@ -65,7 +65,7 @@ fn title(view: &View<'_>, _width: u16) -> Heading {
     let counter = match view.ui.delivery.receiver() {
         Some(receiver) => format!("to {receiver}"),
         None if is_listed(view) => {
-            format!("{} of {count}", view.ui.pane_cursor(Pane::Network, count) + 1)
+            format!("{} of {count}", view.ui.pane_cursor(Pane::Messages, count) + 1)
         }
         None => String::new(),
     };

@@ -122,7 +122,7 @@ pub(crate) fn select_what_event_mentions(app: &mut App) {
         selection::move_cursor_to_entry(app, Pane::Logs, index);
     }
     if let Some(row) = message_row {
-        selection::move_cursor_to_row(app, Pane::Network, row);
+        selection::move_cursor_to_row(app, Pane::Messages, row);
     }
 }
 

@@ -257,7 +257,7 @@ pub(crate) fn page_key(app: &App, key: Key) -> Option<Key> {
                         || ui.display.presents()
                         || view.last_index().0 == 0
                 }
-                Pane::Logs | Pane::Network | Pane::Store => true,
+                Pane::Logs | Pane::Messages | Pane::Store => true,
                 _ => ui.selection.is_text_focused(),
             }
     };

@@ -413,7 +413,7 @@ fn leave_text(app: &mut App) {
         }
         match app.ui.lesson.page() {
             // Esc first deselects the message, which a key may have selected automatically.
-            _ if app.ui.selection.focused_pane() == Pane::Network => {
+            _ if app.ui.selection.focused_pane() == Pane::Messages => {
                 app.ui.selection.focus_pane(Pane::Logs);
                 app.ui.selection.set_text_focused(true);
                 return;

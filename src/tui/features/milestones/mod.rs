@@ -89,7 +89,7 @@ fn advice(view: &View<'_>) -> Vec<String> {
 /// Makes the next frame about the milestone, instead of a step or a selected message.
 pub(crate) fn show_milestone(app: &mut App) {
     app.ui.stepping.expect_milestone();
-    if app.ui.selection.focused_pane() == Pane::Network && !app.ui.display.is_zoomed() {
+    if app.ui.selection.focused_pane() == Pane::Messages && !app.ui.display.is_zoomed() {
         app.ui.selection.focus_pane(Pane::Logs);
     }
 }

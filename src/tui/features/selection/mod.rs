@@ -70,8 +70,8 @@ pub(crate) fn propose_message(app: &mut App, row: usize, key: Key) {
     // Pause, or the message would be gone before the next key.
     app.ui.clock.pause();
     app.ui.selection.set_text_focused(false);
-    app.ui.selection.focus_pane(Pane::Network);
-    move_cursor_to_row(app, Pane::Network, row);
+    app.ui.selection.focus_pane(Pane::Messages);
+    move_cursor_to_row(app, Pane::Messages, row);
     let view = app.view();
     let Some((binding, _)) = keymap::topmost_binding(key, &view) else { return };
     let verb =

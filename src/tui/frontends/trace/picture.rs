@@ -154,7 +154,6 @@ fn network(window: &TraceWindow) -> Network {
         (due > now || moment == now).then_some((moment, ends, content, due))
     });
     let mut flights: Vec<_> = flights.collect();
-    let unlisted_messages = flights.len().saturating_sub(MESSAGES_MAX);
     flights.sort_by_key(|(moment, _, _, due)| (*moment != now, *due));
     flights.truncate(MESSAGES_MAX);
     flights.sort_by_key(|(.., due)| *due);
@@ -166,7 +165,7 @@ fn network(window: &TraceWindow) -> Network {
         let idle = Wire { from, to, fault: None, messages: Vec::new() };
         wires.entry((from, to)).or_insert(idle).messages.extend(message(moment, content, transit));
     }
-    Network { wires: wires.into_values().collect(), unlisted_messages, ..Network::default() }
+    Network { wires: wires.into_values().collect(), ..Network::default() }
 }
 
 /// How far a message has travelled, from 0 to 1.

@@ -34,7 +34,7 @@ fn can_follow_advice(view: &View<'_>) -> bool {
         view.ui.clock.is_running() || simulation.is_busy() || view.cluster.load().is_some();
     let needs_other_keys = view.top_pane().is_some()
         || view.ui.what_if.is_editing()
-        || view.ui.selection.focused_pane() == Pane::Network;
+        || view.ui.selection.focused_pane() == Pane::Messages;
     !has_script
         && !is_busy
         && !needs_other_keys

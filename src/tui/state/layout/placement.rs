@@ -112,10 +112,10 @@ impl Layout {
         }
         let wanted = match needs.store {
             StoreSpace::Most => {
-                Some(if needs.has_message_list { Pane::Network } else { Pane::Store })
+                Some(if needs.has_message_list { Pane::Messages } else { Pane::Store })
             }
             _ if needs.has_message_list && !(has_ring && usual_width.is_some()) => {
-                Some(Pane::Network)
+                Some(Pane::Messages)
             }
             _ => has_ring.then_some(Pane::Ring),
         };
@@ -131,7 +131,7 @@ impl Layout {
                 let column = self.add_at_right(Pane::Ring, lower, lower.width / 2);
                 let list_height = if needs.has_message_list { column.height / 2 } else { 0 };
                 let (column, list) = split_bottom(column, list_height);
-                self.add_pane(Pane::Network, list);
+                self.add_pane(Pane::Messages, list);
                 Some(column)
             }
             None if needs.store == StoreSpace::Nothing && !has_variables(lower, needs) => {
@@ -151,7 +151,7 @@ impl Layout {
             let has_both = needs.store != StoreSpace::Nothing
                 && side.height >= STORE_HEIGHT_MIN + MESSAGES_HEIGHT_MIN;
             (
-                Pane::Network,
+                Pane::Messages,
                 if has_both { MESSAGES_HEIGHT_MIN.max(side.height / 2) } else { side.height },
             )
         } else {

@@ -16,10 +16,8 @@ pub struct Network {
     pub filters: Vec<(LinkFault, String)>,
     /// The ways to name the links that have a latency, longest first.
     pub latency_names: Vec<String>,
-    /// Those with a fault or a message, by sender and then by receiver.
+    /// Those with a fault or a message, by sender and then by receiver. Of hundreds of messages, the last to arrive are left out.
     pub wires: Vec<Wire>,
-    /// How many messages in flight the wires leave out. They arrive after the others.
-    pub unlisted_messages: usize,
 }
 
 /// One direction of a link.

@@ -1,15 +1,11 @@
 //! The key-value stores in a picture: a bounded list of keys, and each server's values for them.
 
-use crate::raft::ids::NodeSet;
-
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Stores<'a> {
     /// The keys that clients have written, newest first. Those that differ come before the others, unless there are hundreds.
     pub keys: Vec<&'a [u8]>,
     /// Whether the scope has cut that list short.
     pub has_more_keys: bool,
-    /// The members whose whole stores are equal, in server order. Servers that are down or no members are in no group.
-    pub groups: Vec<NodeSet>,
 }
 
 /// One server's value for each of [`Stores::keys`].

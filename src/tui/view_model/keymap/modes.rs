@@ -86,7 +86,7 @@ impl View<'_> {
 
     /// Whether keys go to the Messages pane. A role play has no such pane.
     pub(crate) fn is_in_message_list(&self) -> bool {
-        self.ui.selection.focused_pane() == Pane::Network
+        self.ui.selection.focused_pane() == Pane::Messages
             && !self.ui.is_on_text()
             && self.playing_as.is_none()
     }

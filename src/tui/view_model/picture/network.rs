@@ -29,8 +29,7 @@ impl Wires {
 impl<'a> View<'a> {
     pub(super) fn network(&self) -> Network {
         let mut wires = Wires::default();
-        let flights = self.listed_flights();
-        for flight in &flights {
+        for flight in self.listed_flights() {
             let wire = wires.between(flight.envelope.from, flight.envelope.to);
             wire.messages.push(self.message_in_flight(flight));
         }
@@ -74,7 +73,6 @@ impl<'a> View<'a> {
                 .collect(),
             latency_names: latency::wordings(self),
             wires: wires.0.into_values().collect(),
-            unlisted_messages: self.cluster.flight_count() - flights.len(),
         }
     }
 

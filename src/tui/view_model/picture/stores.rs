@@ -3,8 +3,8 @@
 use super::Scope;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::picture::{Store, Stores};
-use crate::tui::view_model::store_keys::{Keys, compared_servers, keys_by_importance};
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::View;
+use crate::tui::view_model::store_keys::{Keys, keys_by_importance};
 
 impl<'a> View<'a> {
     pub(super) fn stores(&self, scope: Scope) -> Stores<'a> {
@@ -14,9 +14,7 @@ impl<'a> View<'a> {
         let mut keys = Keys::of(self).map_or_else(Vec::new, |it| keys_by_importance(self, &it));
         let has_more_keys = keys.len() > scope.keys_max;
         keys.truncate(scope.keys_max);
-        let hashes = compared_servers(self).map(|node| (node.store().hash(), node.id()));
-        let groups = words::group_servers(hashes).into_iter().map(|(_, servers)| servers);
-        Stores { keys, has_more_keys, groups: groups.collect() }
+        Stores { keys, has_more_keys }
     }
 }
 

@@ -102,7 +102,7 @@ fn deletion(context: &Context<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Rema
     let cause = deleted.replacing_term.map(|term| format!(": term {old_term}, not {term}"));
     let cause = cause.unwrap_or_default();
     let verb = Phrase::of(format!("{} ", deleted.verb()), ink);
-    let wording = |(name, cause): (&str, &str)| {
+    let wording = |name: &str, cause: &str| {
         let object = Phrase::of(name, Ink::Struck).and(cause, ink);
         let lead = Phrase::of(format!("{} ", row.name), ink).then(&verb);
         Wording {
@@ -110,16 +110,17 @@ fn deletion(context: &Context<'_>, row: &Row<'_>, deleted: &Deleted<'_>) -> Rema
             ..Wording::about(&row.name, verb.clone().then(&object))
         }
     };
-    let parts = [(&*deleted.name, &*cause), (&*indexes, &*cause), (&*indexes, "")];
-    let mut wordings: Vec<_> = parts.map(wording).into();
-    // Drop the cause, which Now also gives, before moving the command away from its column.
-    let without_cause =
-        Wording { below_entry: wording((&deleted.name, "")).below_entry, ..Wording::default() };
-    let hanging = Wording { hanging: wordings[0].hanging.take(), ..Wording::default() };
-    wordings.splice(1..1, [without_cause, hanging]);
-    wordings.push(Wording::behind_log(
-        Phrase::of(format!("{} ", context.drawing.theme.signs.lost), ink).and(indexes, Ink::Struck),
-    ));
+    let Wording { behind_log, below_entry, hanging, .. } = wording(&deleted.name, &cause);
+    let cross = Phrase::of(format!("{} ", context.drawing.theme.signs.lost), ink);
+    let wordings = vec![
+        Wording { behind_log, below_entry, ..Wording::default() },
+        // Drop the cause, which Now also gives, before moving the command away from its column.
+        Wording { below_entry: wording(&deleted.name, "").below_entry, ..Wording::default() },
+        Wording { hanging, ..Wording::default() },
+        wording(&indexes, &cause),
+        wording(&indexes, ""),
+        Wording::behind_log(cross.and(&indexes, Ink::Struck)),
+    ];
     Remark { index: Some(deleted.first.index), wordings }
 }
 

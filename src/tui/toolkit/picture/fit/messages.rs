@@ -13,6 +13,7 @@ pub(super) struct WireMessage<'a> {
     pub(super) is_chosen: bool,
     /// The picture is about another message.
     is_beside_chosen: bool,
+    is_receiver_down: bool,
 }
 
 /// The messages that are drawn, most important first: the chosen one, then the notable ones in the order of arrival.
@@ -24,8 +25,9 @@ pub(super) fn in_order<'a>(picture: &'a Picture<'a>) -> Vec<WireMessage<'a>> {
         for message in &wire.messages {
             let is_chosen = picture.subject == Some(message.number);
             let is_beside_chosen = picture.subject.is_some() && !is_chosen;
-            let item = WireMessage { wire, message, is_chosen, is_beside_chosen };
-            let is_doomed = wire.fault.is_some() || picture.row(wire.to).is_some_and(Row::is_down);
+            let is_receiver_down = picture.row(wire.to).is_some_and(Row::is_down);
+            let item = WireMessage { wire, message, is_chosen, is_beside_chosen, is_receiver_down };
+            let is_doomed = wire.fault.is_some() || is_receiver_down;
             let is_explained =
                 (message.is_routine && is_doomed) || picture.network.separates(wire.from, wire.to);
             if item.is_chosen || !(item.is_lost() && is_explained) {
@@ -93,6 +95,8 @@ impl WireMessage<'_> {
     pub(super) fn ink(&self) -> Ink {
         if self.is_chosen {
             Ink::Subject
+        } else if self.is_receiver_down && !self.is_lost() {
+            Ink::Faint
         } else if self.is_beside_chosen {
             Ink::Label
         } else if self.is_lost() || self.is_refusal() {

@@ -193,8 +193,7 @@ fn is_on_branch(context: &Context<'_>, item: &WireMessage<'_>, seat: &Seat<'_>) 
     server == seat.row.server
 }
 
-/// Every message is an arrowhead, and the first of `traffic` also has its label. If two would touch, the less important
-/// one is left out, or moved aside if the other one would otherwise stand for both.
+/// Every message is an arrowhead, and the first of `traffic` also has its label.
 fn place_messages(
     context: &Context<'_>,
     seat: &Seat<'_>,
@@ -205,7 +204,7 @@ fn place_messages(
 ) {
     let room = free.end.saturating_sub(free.start);
     let signs = context.drawing.theme.signs;
-    let mut taken: Vec<(Range<u16>, &WireMessage<'_>)> = Vec::new();
+    let mut taken = Vec::new();
     for item in traffic {
         let is_leaving = item.wire.from == seat.row.server;
         let [leaves, arrives] = signs.arrowheads;
@@ -220,28 +219,27 @@ fn place_messages(
         let Some(travel_width) = room.checked_sub(columns(&text)) else { return };
         let travelled = messages::part_of(travel_width, (context.drawing.progress)(item.message));
         let x = free.start + if is_leaving { travel_width - travelled } else { travelled };
-        let wanted = x..x + columns(&text);
-        let touched = taken
-            .iter()
-            .position(|(other, _)| wanted.end >= other.start && other.end >= wanted.start);
-        let cells = match touched.map(|position| &taken[position]) {
-            None => wanted,
-            Some((cells, other)) if item.is_like(other) => {
-                let is_free =
-                    |x: &u16| free.contains(x) && taken.iter().all(|(it, _)| !it.contains(x));
-                let Some(x) = [cells.end, cells.start.saturating_sub(1)].into_iter().find(is_free)
-                else {
-                    continue;
-                };
-                x..x + 1
-            }
-            Some(_) => continue,
-        };
-        let is_doomed = seat.row.is_down() && !is_leaving && !item.is_lost() && !item.is_chosen;
-        let ink = if is_doomed { Ink::Faint } else { item.ink() };
-        placed.put((cells.start, seat.y), text, ink, Part::Message(item.message.number));
-        taken.push((cells, item));
+        if let Some(cells) = cells_for(item, x..x + columns(&text), &free, &taken) {
+            placed.put((cells.start, seat.y), text, item.ink(), Part::Message(item.message.number));
+            taken.push((cells, item));
+        }
     }
+}
+
+/// A message that would touch a more important one is left out. It moves aside instead if that one would seem to be both.
+fn cells_for(
+    item: &WireMessage<'_>,
+    wanted: Range<u16>,
+    free: &Range<u16>,
+    taken: &[(Range<u16>, &WireMessage<'_>)],
+) -> Option<Range<u16>> {
+    let touches = |cells: &Range<u16>| wanted.end >= cells.start && cells.end >= wanted.start;
+    let Some((cells, other)) = taken.iter().find(|(cells, _)| touches(cells)) else {
+        return Some(wanted);
+    };
+    let is_free = |x: &u16| free.contains(x) && taken.iter().all(|(it, _)| !it.contains(x));
+    let x = [cells.end, cells.start.saturating_sub(1)].into_iter().find(is_free)?;
+    item.is_like(other).then_some(x..x + 1)
 }
 
 /// The wordings of a label with its head. They name the other end, unless that is the side's only speaker.

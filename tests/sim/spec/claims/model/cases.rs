@@ -204,14 +204,13 @@ fn a_picture_of_long_logs_has_only_its_scope_and_still_names_an_early_conflict()
 }
 
 #[test]
-fn a_crowd_of_messages_is_counted_and_the_selected_one_is_listed() {
+fn a_crowd_of_messages_is_cut_short_and_the_selected_one_is_listed() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; hold s1->s2; repeat 400: heartbeat s1").keys("Tab End");
     let (count, selected) = (window.view().flight_count(), window.selected_message());
     with_picture(&mut window, SCOPE, |picture| {
         let listed: Vec<_> = picture.network.wires.iter().flat_map(|wire| &wire.messages).collect();
-        assert!(listed.len() < count / 2);
-        assert_eq!(listed.len() + picture.network.unlisted_messages, count);
+        assert!((256..count / 2).contains(&listed.len()));
         let selected = listed.iter().find(|message| Some(message.number) == selected);
         assert_eq!(selected.map(|message| message.transit), Some(Transit::Held));
     });

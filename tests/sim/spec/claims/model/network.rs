@@ -24,6 +24,9 @@ pub const KINDS: &[&str] = &[
     "subject",
 ];
 
+/// Beyond this many messages, a picture may leave out the last to arrive.
+const MESSAGES_MAX: usize = 256;
+
 impl Judge<'_> {
     pub(super) fn network(&mut self) -> Verdict {
         let network = &self.picture.network;
@@ -51,8 +54,8 @@ impl Judge<'_> {
                 in_flight.extend((!is_gone).then_some(message.number));
             }
         }
-        let count = in_flight.len() + network.unlisted_messages;
-        same("the number of messages", &count, &spec.messages.len())
+        let [listed, all] = [in_flight.len(), spec.messages.len()].map(|it| it.min(MESSAGES_MAX));
+        same("the number of messages", &listed, &all)
     }
 
     /// The subject is on a wire. If the user has chosen a message, it is that one.

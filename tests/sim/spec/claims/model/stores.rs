@@ -1,11 +1,11 @@
-//! Judges the stores: the keys, each server's values, and which servers agree.
+//! Judges the stores: the keys, and each server's values.
 
 use super::super::super::state::{Server, Verdict};
 use super::{Judge, same};
-use granary::tui::toolkit::picture::Row;
+use granary::tui::toolkit::picture::{Condition, Row};
 use std::collections::BTreeSet;
 
-pub const KINDS: &[&str] = &["value", "stores that differ", "keys out of scope"];
+pub const KINDS: &[&str] = &["value", "keys out of scope"];
 
 impl Judge<'_> {
     pub(super) fn store(&mut self, row: &Row<'_>, s: &Server) -> Verdict {
@@ -22,25 +22,14 @@ impl Judge<'_> {
         let stores = &self.picture.stores;
         demand!(stores.keys.len() <= self.scope.keys_max, "it has more keys than its scope");
         self.count("keys out of scope", stores.has_more_keys);
-        self.count("stores that differ", stores.groups.len() > 1);
-        let grouped: Vec<_> = (0..)
-            .zip(&stores.groups)
-            .flat_map(|(group, servers)| servers.iter().map(move |id| (group, id)))
-            .map(|(group, id): (usize, _)| (group, self.server(id)))
-            .collect();
-        for (group, s) in &grouped {
-            demand!(s.up && self.sees(s.id), "the store of s{} is compared", s.id);
-            for (other_group, other) in &grouped {
-                let what = format!("the agreement of s{} and s{}", s.id, other.id);
-                same(&what, &(group == other_group), &(s.store == other.store))?;
-            }
-        }
-        if let Some(leader) = self.truth.leader().filter(|s| self.sees(s.id) && self.is_exact()) {
-            let is_grouped = grouped.iter().any(|(_, s)| s.id == leader.id);
-            let may_be_out = self.truth.removed.contains(&leader.id);
-            demand!(is_grouped || may_be_out, "the leader's store is not compared");
-        }
-        let held: BTreeSet<_> = grouped.iter().flat_map(|(_, s)| s.store.keys()).collect();
+        // A single server cannot know that it is no member.
+        let is_out = |row: &Row<'_>| {
+            self.sees_all()
+                && matches!(row.status.condition, Some(Condition::Removed | Condition::NotAdded))
+        };
+        let compared = self.picture.rows.iter().filter(|row| row.store.is_some() && !is_out(row));
+        let held: BTreeSet<_> =
+            compared.flat_map(|row| self.server(row.server).store.keys()).collect();
         for key in &stores.keys {
             demand!(held.contains(&key.to_vec()), "no store that may be seen has the key {key:?}");
         }
