@@ -9,7 +9,7 @@
 //! GRSN 1 | configuration with addresses, last index and term | set set .. | session session ..
 //! ```
 
-use crate::raft::command::{Command, Serial};
+use crate::raft::command::{Command, Serial, Sum, SumError};
 use crate::raft::hash::hash_of;
 use crate::raft::ids::{INDEX_MAX, Index, Term};
 use crate::raft::log::codec::{
@@ -33,6 +33,11 @@ pub const HEADER: [u8; 8] = *b"GRSN\x01\0\0\0";
 pub(crate) const CHUNK_BYTES: usize = 256 << 10;
 /// The tag of a client session.
 const SESSION: u8 = 0x13;
+/// The byte that says which reply a session has saved. Only [`SUM`] is followed by a number.
+const NO_REPLY: u8 = 0;
+const SUM: u8 = 1;
+const NOT_AN_INTEGER: u8 = 2;
+const OVERFLOW: u8 = 3;
 /// The offset of the tag in a frame's payload, after index and term.
 const TAG_OFFSET: usize = PAYLOAD_MIN - 1;
 
@@ -103,7 +108,8 @@ impl Snapshot {
             }
         }
         for (client, session) in self.store.sessions() {
-            Writer::new(&mut chunk).frame(|out| put_session(out, client, session));
+            let sum = self.store.saved_sum(client);
+            Writer::new(&mut chunk).frame(|out| put_session(out, client, session, sum));
         }
         flush(&mut chunk)?;
         Ok(*self.point.get_or_init(|| SnapshotPoint {
@@ -124,7 +130,11 @@ impl Snapshot {
     fn content_hash(&self) -> u64 {
         *self.hash.get_or_init(|| {
             let sessions: Vec<_> = self.store.sessions().collect();
-            let hash = hash_of((self.last, self.members, self.store.hash(), sessions));
+            let hash = hash_of((self.last, self.members, self.store.hash(), &sessions));
+            let sums = sessions
+                .iter()
+                .filter_map(|(client, _)| Some((client, self.store.saved_sum(*client)?)));
+            let hash = sums.fold(hash, |hash, sum| hash_of((hash, sum)));
             self.store.addresses().iter().fold(hash, |hash, address| hash_of((hash, address)))
         })
     }
@@ -253,40 +263,50 @@ impl SnapshotReader {
     }
 
     fn decode_session(&mut self, payload: &[u8], last_index: Index) -> Result<(), DecodeError> {
-        let (serial, applied_by) = read_session(payload)?;
+        let (serial, applied_by, sum) = read_session(payload)?;
         let previous_client = self.last_client.replace(serial.client);
         let is_ascending = previous_client.is_none_or(|previous| previous < serial.client);
         if !is_ascending || applied_by > last_index {
             return Err(error_at(DecodeKind::OutOfOrder, 0));
         }
-        self.store.record_applied(serial, applied_by);
+        self.store.record_session(serial, applied_by, sum);
         Ok(())
     }
 }
 
 /// Writes a client session. Like every record, it begins with an index, a term (here 0) and a tag.
-fn put_session(out: &mut Writer<'_>, client: u64, session: SessionEntry) {
+fn put_session(out: &mut Writer<'_>, client: u64, session: SessionEntry, sum: Option<Sum>) {
     out.u64(session.by.0);
     out.u64(Term::ZERO.0);
     out.u8(SESSION);
     out.u64(client);
     out.u64(session.number);
-    // No reply is stored: a write has none, and a retried read is simply executed again.
-    out.u8(0);
+    match sum {
+        None => out.u8(NO_REPLY),
+        Some(Ok(sum)) => {
+            out.u8(SUM);
+            out.u64(sum.cast_unsigned());
+        }
+        Some(Err(SumError::NotAnInteger)) => out.u8(NOT_AN_INTEGER),
+        Some(Err(SumError::Overflow)) => out.u8(OVERFLOW),
+    }
 }
 
-/// Reads a client session: its last applied command, and that command's index.
-fn read_session(payload: &[u8]) -> Result<(Serial, Index), DecodeError> {
+/// Reads a client session: its last applied command, that command's index, and any saved reply.
+fn read_session(payload: &[u8]) -> Result<(Serial, Index, Option<Sum>), DecodeError> {
     let mut reader = Reader::new(payload);
     let applied_by = Index(reader.u64()?);
     let _term = reader.u64()?;
     let _tag = reader.u8()?;
     let serial = Serial { client: reader.u64()?, number: reader.u64()? };
-    let flag_offset = reader.at();
-    let reply_flag = reader.u8()?;
-    if reply_flag != 0 {
-        return Err(error_at(DecodeKind::NotYesOrNo(reply_flag), flag_offset));
-    }
+    let tag_offset = reader.at();
+    let sum = match reader.u8()? {
+        NO_REPLY => None,
+        SUM => Some(Ok(reader.u64()?.cast_signed())),
+        NOT_AN_INTEGER => Some(Err(SumError::NotAnInteger)),
+        OVERFLOW => Some(Err(SumError::Overflow)),
+        tag => return Err(error_at(DecodeKind::UnknownTag(tag), tag_offset)),
+    };
     reader.finish()?;
-    Ok((serial, applied_by))
+    Ok((serial, applied_by, sum))
 }

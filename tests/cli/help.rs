@@ -335,7 +335,7 @@ const WITHOUT_EXAMPLE: [&str; 20] = [
     "read-index-sent",
     "read-index-refused",
     "read-index-ignored",
-    "repeated",
+    "increment-failed",
 ];
 
 #[test]

@@ -137,7 +137,7 @@ fn first_questions_get_their_answers() {
         ("how do I pause", "Answer How do I pause, or change the speed?"),
         ("does a candidate give up when a majority refuses", "It stays a candidate until"),
         ("what does a node save to disk", "counted its copy (Figure 2)."),
-        ("retry", "send `x=5 c1:1` twice"),
+        ("retry", "send `bal+=10 c1:1`"),
         ("does one slow follower hold up the others", "granary-tui data-centres"),
         ("how do I make one server slow", "granary-tui data-centres"),
         ("slow follower", ":latency s3 5"),

@@ -1,5 +1,6 @@
 //! The simulator: clusters, plays, history, explanations, and the checks against a second Raft.
 
+mod clients;
 pub mod cluster;
 pub mod exam;
 mod exhaustive;

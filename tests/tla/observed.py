@@ -24,7 +24,7 @@ IGNORED_EVENTS = {
     *("prevote-granted", "prevote-denied", "prevote-counted", "prevote-withheld", "prevote-ignored"),
     *("campaign-refused", "transferring", "handed-over", "transfer-ended"),
     # The key-value store, and the bytes of a disk.
-    *("repeated", "tail-cut"),
+    *("repeated", "increment-failed", "resent", "losing-answer", "answer-lost", "tail-cut"),
     # The simulator's controls. Their effects are events of their own.
     *("delayed", "paused", "resumed", "clock", "timeout", "sync", "armed", "cut", "isolated", "partitioned", "healed"),
     *("held", "released", "losing", "keeping", "latency", "set", "load", "rule"),

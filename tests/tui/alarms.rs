@@ -312,7 +312,7 @@ fn two_leaders_of_one_term_are_shown_with_the_rule_and_the_broken_invariant() {
     window.press_until("PgDn", |it| {
         [1, 5].iter().all(|id| server_status(&it.shown(), *id) == "LEADER 2")
     });
-    window.sees("one-change-at-a-time off").sees("VIOLATED quorums-overlap");
+    window.sees("one-change-at-a-time off").sees("VIOLATED election-safety");
 }
 
 #[test]

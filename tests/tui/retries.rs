@@ -1,9 +1,14 @@
 //! A retried command: how to send it, and how the window shows that it is skipped.
 
 use super::milestones::caption;
+use super::store::pane_text;
 use crate::support::window::TestWindow;
+use crate::support::window::lessons::first_task;
 use crate::support::window::scenarios::after;
+use crate::support::window::sessions::assert_is_reproduced;
 use granary::ids::NodeId;
+use granary::tui::state::Pane;
+use granary::tui::toolkit::input::Input;
 
 const OVERWRITTEN: &str = "elect s4; settle; submit tea=hot c7:3; settle; submit tea=cold; settle";
 
@@ -27,14 +32,6 @@ fn advice(window: &mut TestWindow, key: &str, line: &str) -> String {
     let advice = window.app.ui.prompt.get().expect("the line is refused").error().to_owned();
     window.keys("Esc");
     advice
-}
-
-/// Enters the first line that the advice quotes, at the same prompt.
-fn follow_advice(window: &mut TestWindow, key: &str, line: &str) {
-    let advice = advice(window, key, line);
-    window.keys(&format!("{key} {} Enter", advice.split('`').nth(1).expect(&advice)));
-    assert!(window.app.ui.prompt.get().is_none(), "{advice}");
-    window.line("settle");
 }
 
 fn value(window: &TestWindow, key: &str) -> String {
@@ -127,57 +124,103 @@ fn no_retry_is_offered_for_an_answered_command_or_for_a_load() {
 }
 
 #[test]
-fn retry_is_answered_with_the_line_that_sends_the_command_again() {
+fn retry_sends_the_command_in_doubt_again_at_either_prompt() {
     for key in [":", "c"] {
         let mut window = after(5, "elect s2; settle");
-        assert_has(&advice(&mut window, key, "retry"), "there is no command to retry");
+        window
+            .keys(&format!("{key} retry Enter"))
+            .sees("no client has sent a request yet")
+            .keys("Esc");
         window
             .line("submit ink=\"dark red\"; tick; crash s2; tick 60; submit ink=blue c3:8; settle");
-        assert_has(
-            &advice(&mut window, key, "resend"),
-            "first try too: `submit set ink \"dark red\" from c4 1`",
-        );
-        follow_advice(&mut window, key, "retry");
+        window.keys(&format!("{key} resend Enter")).line("settle");
         assert_eq!(value(&window, "ink"), "dark red");
-        window.line("submit nib=fine c3:9; settle");
-        if key == ":" {
-            window.line("retry").line("settle");
-        } else {
-            follow_advice(&mut window, key, "retry");
-        }
-        window.sees("already done");
+        window.line("submit nib=fine c3:9; settle").keys(&format!("{key} retry Enter"));
+        window.line("settle").sees("already done");
     }
 }
 
 #[test]
-fn incr_is_answered_with_the_write_of_the_next_number() {
+fn a_counter_can_be_typed_in_many_ways() {
+    let lines = [
+        ("seats+=2", "43"),
+        ("seats += 2", "43"),
+        ("seats-=50", "-9"),
+        ("seats += -1", "40"),
+        ("\"seats\"+=2", "43"),
+        ("incr seats", "42"),
+        ("INCRBY seats 9", "50"),
+        ("increment seats by 9", "50"),
+        ("decr seats 2 c1:1", "39"),
+        ("seats+=1, seats+=1", "43"),
+    ];
     for key in [":", "c"] {
-        let mut window = after(3, "elect s2; settle; submit seats=41; settle");
-        for (line, name, sum) in
-            [("incr seats", "seats", "42"), ("INCR fans", "fans", "1"), ("decr debt", "debt", "-1")]
-        {
-            follow_advice(&mut window, key, line);
-            assert_eq!(value(&window, name), sum);
+        for (line, sum) in lines {
+            let mut window = after(3, "elect s2; settle; submit seats=41; settle");
+            window.keys(key).send(&Input::Paste(line.into()));
+            window.keys("Enter").line("settle");
+            assert_eq!(value(&window, "seats"), sum, "{line}");
         }
     }
 }
 
 #[test]
-fn the_advice_names_a_new_client_although_the_old_ones_requests_are_forgotten() {
+fn a_misplaced_client_gets_the_form_of_a_numbered_command() {
+    let mut window = after(3, "elect s2; settle");
+    for line in ["x+=1 alice:1", "x+=1 c1", "c1:1 x+=1"] {
+        assert_has(&advice(&mut window, "c", line), " c1:1");
+    }
+    window.keys("c a_+=1 Enter").line("settle").keys(": retry space").sees("so it may run twice");
+    assert_eq!(value(&window, "a_"), "1");
+}
+
+#[test]
+fn a_key_that_ends_in_a_sign_is_quoted() {
+    let mut window =
+        after(3, "elect s2; settle; submit \"a+\"=5; settle; submit \"b-\"+=1; settle")
+            .sized(120, 30);
+    assert_eq!(log_of(&mut window, 1), "no-op | \"a+\"=5 | \"b-\"+=1");
+    window.misses(" a+").misses(" b-");
+}
+
+#[test]
+fn tab_and_d_drop_an_answer_and_both_tries_are_readable_at_80x24() {
+    let mut window =
+        after(5, "elect s2; settle; submit bal=100; settle; submit bal+=10 c1:2; settle");
+    window.keys("Tab").sees("client answer to bal").keys("d Esc");
+    window.sees("lost: ok 110").sees("the answer to bal+=10 is lost").sees("[:] retry");
+    window.line("retry").line("settle");
+    let line = window.row("client ");
+    assert_has(&line, "bal+=10 c1:2 at s2");
+    assert_has(&line, "lost: ok 110    again at s2  ok 110: done by #3");
+    assert_has(&pane_text(&mut window, Pane::Store), "bal 110 session number answer c1 2 110");
+    assert_is_reproduced(&window, None);
+}
+
+#[test]
+fn a_session_that_servers_differ_about_names_them() {
     let mut window = after(
         3,
-        "elect s2; settle; submit a=1 c5:1; load 1; tick 200; load off; submit b=2; tick 9",
+        "elect s2; settle; submit n+=1 c1:1; settle; isolate s3; submit n+=1 c1:2; settle",
     );
-    assert_has(&advice(&mut window, ":", "retry"), "from c6 1");
+    assert_has(&pane_text(&mut window, Pane::Store), "c1 2 2 s1,2 c1 1 1 s3");
+}
+
+#[test]
+fn a_task_that_allows_requests_allows_a_retry() {
+    let mut window = first_task("lessons/asked-twice");
+    let last = window.view().last_request();
+    window.line("retry");
+    assert_eq!(window.view().last_request().0, last.0 + 1, "{}", window.shown());
 }
 
 #[test]
 fn the_prompt_says_how_a_client_loses_its_answer() {
     let mut window = after(3, "elect s2; settle; submit tea=hot c7:1; tick");
     for line in ["drop reply", "lose the answer", "drop s2->client", "drop client response"] {
-        assert_has(&advice(&mut window, ":", line), "crash its server before it answers");
+        assert_has(&advice(&mut window, ":", line), "type `drop answer`");
     }
-    assert!(!advice(&mut window, ":", "drop reply from s1 to s2").contains("client"));
+    assert!(!advice(&mut window, ":", "drop reply from s1 to s2").contains("newest request"));
     window.line("crash s2; elect s3; settle").line("retry").line("settle");
     assert_has(&log_of(&mut window, 3), "skipped");
 }

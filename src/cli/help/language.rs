@@ -125,7 +125,7 @@ impl LanguagePage {
         );
         self.entry(
             &["NAME = OUTCOME"],
-            "What the request of that name got: ok, \"VALUE\", none, pending, refused or unknown.",
+            "What the request of that name got: ok, \"VALUE\", none, error, pending, refused, unknown or lost.",
             "elect s1; settle; submit x=5 as write; settle; expect write = ok",
         );
         self.entry(

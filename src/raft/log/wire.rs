@@ -22,6 +22,8 @@ pub const OF_SESSION: u8 = 4;
 pub const SERIAL_BYTES: usize = 17;
 /// The tag of a configuration.
 pub const MEMBERS: u8 = 5;
+/// The tag of a [`Command::Increment`].
+pub const INCREMENT: u8 = 6;
 /// Tags below this one are entries, the others control records.
 pub const CONTROL: u8 = 0x10;
 /// The tag of a hard state.
@@ -106,6 +108,11 @@ pub fn put_command(bytes: &mut Vec<u8>, command: &Command<'_>) {
             out.u8(GET);
             out.sized(key);
         }
+        Command::Increment { key, by } => {
+            out.u8(INCREMENT);
+            out.sized(key);
+            out.u64(by.cast_unsigned());
+        }
     }
 }
 
@@ -114,6 +121,7 @@ pub(crate) fn command_length(command: &Command<'_>) -> usize {
     let key_bytes = LENGTH_BYTES + command.key().len();
     let value_bytes = match command {
         Command::Set { value, .. } => LENGTH_BYTES + value.len(),
+        Command::Increment { .. } => size_of::<i64>(),
         Command::Delete { .. } | Command::Get { .. } => 0,
     };
     TAG_BYTES + key_bytes + value_bytes
@@ -255,7 +263,7 @@ fn decode_any_record(bytes: &[u8]) -> Result<WalRecord<'_>, DecodeError> {
         SAVE_MARK => return read_save_mark(reader, index, term).map(WalRecord::SaveMark),
         SNAPSHOT_POINT => return read_snapshot_point(reader, index, term).map(WalRecord::Snapshot),
         // An entry keeps its payload encoded, so the payload is only checked.
-        SET | DELETE | GET | OF_SESSION => {
+        SET | DELETE | GET | INCREMENT | OF_SESSION => {
             command_at(bytes, PLACE_BYTES)?;
         }
         MEMBERS => {
@@ -268,7 +276,7 @@ fn decode_any_record(bytes: &[u8]) -> Result<WalRecord<'_>, DecodeError> {
     Ok(WalRecord::Entry(Entry { index, term, payload }))
 }
 
-/// Whether the bytes are exactly one valid command without a session prefix. Must accept the same ones as
+/// Whether the bytes are exactly one valid set, delete or get, without a session prefix. Must accept no more than
 /// [`command_at`].
 fn is_plain_command(bytes: &[u8]) -> bool {
     let Some((&[tag, k0, k1, k2, k3], rest)) = bytes.split_first_chunk() else {
@@ -296,17 +304,19 @@ pub fn length_by_body(bytes: &[u8]) -> Option<usize> {
     if tag == OF_SESSION {
         reader.bytes(SERIAL_BYTES - TAG_BYTES).ok()?;
         tag = reader.u8().ok()?;
-        if !matches!(tag, SET | DELETE | GET) {
+        if !matches!(tag, SET | DELETE | GET | INCREMENT) {
             return None;
         }
     }
     match tag {
-        SET | DELETE | GET => {
+        SET | DELETE | GET | INCREMENT => {
             let key_length = reader.u32().ok()? as usize;
             reader.bytes(key_length).ok()?;
             if tag == SET {
                 let value_length = reader.u32().ok()? as usize;
                 reader.bytes(value_length).ok()?;
+            } else if tag == INCREMENT {
+                reader.u64().ok()?;
             }
             Some(reader.at())
         }
@@ -343,6 +353,7 @@ pub(crate) fn read_command<'a>(reader: &mut Reader<'a>) -> Result<Command<'a>, D
         SET => Command::Set { key: read_key(reader)?, value: read_value(reader)? },
         DELETE => Command::Delete { key: read_key(reader)? },
         GET => Command::Get { key: read_key(reader)? },
+        INCREMENT => Command::Increment { key: read_key(reader)?, by: reader.u64()?.cast_signed() },
         tag => return Err(error_at(DecodeKind::UnknownTag(tag), offset)),
     })
 }

@@ -1,6 +1,6 @@
 //! Outcomes of client requests.
 
-use crate::raft::command::{Reply, Serial};
+use crate::raft::command::{Reply, Serial, Sum};
 pub use crate::raft::ids::RequestId;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::event::ChangeDenial;
@@ -10,6 +10,7 @@ use strum::IntoStaticStr;
 
 /// The answer to a client's request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum Outcome {
     /// A set or a delete was applied.
     Ok,
@@ -35,6 +36,47 @@ pub enum Outcome {
     },
     /// The command was a retry, and the entry at this index had already applied it.
     Repeated(Index),
+    /// The reply to an increment.
+    Sum {
+        sum: Sum,
+        /// For a retry, the entry that had already applied the command, and whose reply this is.
+        done_by: Option<Index>,
+    },
+}
+
+impl Outcome {
+    /// The value that a read found, or that an increment left.
+    pub fn value(&self) -> Option<Arc<[u8]>> {
+        match self {
+            Self::Value(value) | Self::Seen { value: Some(value), .. } => Some(Arc::clone(value)),
+            Self::Sum { sum: Ok(sum), .. } => Some(sum.to_string().as_bytes().into()),
+            _ => None,
+        }
+    }
+
+    /// Whether it tells the client that its write has taken effect.
+    pub fn confirms_write(&self) -> bool {
+        matches!(self, Self::Ok | Self::Repeated(_) | Self::Sum { sum: Ok(_), .. })
+    }
+
+    /// For a retry that was not applied again, the entry that had applied the command.
+    pub fn done_by(&self) -> Option<Index> {
+        match *self {
+            Self::Repeated(index) => Some(index),
+            Self::Sum { done_by, .. } => done_by,
+            _ => None,
+        }
+    }
+
+    /// Whether a server sends it. The other outcomes say why the client hears nothing.
+    pub fn is_sent(&self) -> bool {
+        !matches!(
+            self,
+            Self::Unknown(_)
+                | Self::Refused(Refusal::Down | Refusal::NoLeader)
+                | Self::NotTransferred(TransferFailure::Crashed)
+        )
+    }
 }
 
 /// The outcome's name. Variants that look the same to a client share a name.
@@ -42,7 +84,10 @@ impl From<&Outcome> for &'static str {
     fn from(outcome: &Outcome) -> Self {
         match outcome {
             Outcome::Ok | Outcome::Transferred(_) | Outcome::Repeated(_) => "ok",
-            Outcome::Value(_) | Outcome::Seen { value: Some(_), .. } => "value",
+            Outcome::Value(_)
+            | Outcome::Seen { value: Some(_), .. }
+            | Outcome::Sum { sum: Ok(_), .. } => "value",
+            Outcome::Sum { sum: Err(_), .. } => "error",
             Outcome::Absent | Outcome::Seen { value: None, .. } => "none",
             Outcome::Refused(_) => "refused",
             Outcome::Unknown(_) | Outcome::NotTransferred(_) => "unknown",
@@ -129,6 +174,7 @@ impl From<Reply> for Outcome {
             Reply::Ok => Self::Ok,
             Reply::Value(value) => Self::Value(value),
             Reply::Absent => Self::Absent,
+            Reply::Sum(sum) => Self::Sum { sum, done_by: None },
         }
     }
 }

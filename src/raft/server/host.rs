@@ -1,6 +1,8 @@
 //! The `Host` trait: a server's interface to its disk, the network, its clients and observers.
 
 use super::event::{Outcome, RequestId, Retry};
+use crate::raft::command::SumError;
+use crate::raft::ids::Index;
 use crate::raft::node::{Decision, RaftNode, RuleName, SaveNumber};
 use crate::raft::storage::Save;
 use crate::raft::transport::Envelope;
@@ -37,4 +39,7 @@ pub trait Host {
     /// Reports an entry that repeats a client's command. `rule_off` names a disabled rule that would have kept the
     /// command from being applied again.
     fn repeated(&mut self, _retry: Retry, _rule_off: Option<RuleName>) {}
+
+    /// Reports that the increment at this index has changed nothing.
+    fn increment_failed(&mut self, _: Index, _: SumError) {}
 }

@@ -127,6 +127,9 @@ impl Server {
         }
         for (client, session) in store.sessions() {
             digest.write((client, session.number));
+            if let Some(sum) = store.saved_sum(client) {
+                digest.write(sum);
+            }
         }
         for outgoing in outbox {
             node.digest_outgoing(outgoing, digest);
@@ -410,6 +413,9 @@ impl Server {
                     }
                 }
             };
+            if let Outcome::Sum { sum: Err(error), done_by: None } = outcome {
+                host.increment_failed(entry.index, error);
+            }
             let is_committed = entry.index <= self.node.commit_index();
             let rule_off = if is_committed { None } else { Some(RuleName::ApplyOnlyCommitted) };
             while self.waiting.front().is_some_and(|waiting| waiting.index <= entry.index)
@@ -454,14 +460,14 @@ pub fn replay(store: &mut Store, rules: Rules, entry: Entry<'_>) {
         store.add_addresses(wire::addresses_of(bytes));
         return;
     };
-    if let Some(serial) = wire::serial_of(bytes) {
-        let last_number = store.last_applied_for(serial.client).map(|session| session.number);
-        if commit::novelty(rules, last_number, serial.number) != SerialCheck::New {
-            return;
-        }
-        store.record_applied(serial, entry.index);
+    let Some(serial) = wire::serial_of(bytes) else {
+        store.apply(entry.index, &command);
+        return;
+    };
+    let last_number = store.last_applied_for(serial.client).map(|session| session.number);
+    if commit::novelty(rules, last_number, serial.number) == SerialCheck::New {
+        store.apply_in_session(serial, entry.index, &command);
     }
-    store.apply(entry.index, &command);
 }
 
 /// Applies a command from a client session, unless it was already applied.
@@ -487,13 +493,17 @@ fn apply_once(
         match check {
             SerialCheck::New => {}
             SerialCheck::Outdated => return Outcome::Refused(Refusal::Outdated(session.number)),
-            // Replies are not stored, so a retried read is executed again.
-            SerialCheck::Repeated if matches!(command, Command::Get { .. }) => {
+            // A read's reply is not saved, so the read is done again.
+            SerialCheck::Repeated if !command.is_write() => {
                 return store.apply(index, &command).into();
             }
-            SerialCheck::Repeated => return Outcome::Repeated(session.by),
+            SerialCheck::Repeated => {
+                return match store.saved_sum(serial.client) {
+                    Some(sum) => Outcome::Sum { sum, done_by: Some(session.by) },
+                    None => Outcome::Repeated(session.by),
+                };
+            }
         }
     }
-    store.record_applied(serial, index);
-    store.apply(index, &command).into()
+    store.apply_in_session(serial, index, &command).into()
 }

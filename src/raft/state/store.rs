@@ -4,7 +4,7 @@
 
 use super::tree::BPlusTree;
 pub use super::tree::Memory;
-use crate::raft::command::{Command, Reply, Serial};
+use crate::raft::command::{Command, Reply, Serial, Sum, SumError};
 use crate::raft::ids::{Index, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,13 +26,20 @@ pub struct SessionEntry {
     pub by: Index,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Session {
+    last: SessionEntry,
+    /// The reply to that command, if it was an increment.
+    sum: Option<Sum>,
+}
+
 /// An ordered map from keys to values, and the last applied command of each client session. The sessions are replicated
 /// state too: servers that have applied the same entries have the same ones.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Store {
     tree: BPlusTree,
     /// `None` before the first command of a session; shared between copies until one of them changes.
-    sessions: Option<Arc<BTreeMap<u64, SessionEntry>>>,
+    sessions: Option<Arc<BTreeMap<u64, Session>>>,
     /// The network addresses from the applied configuration entries, kept here so that snapshots have them.
     addresses: Option<Arc<BTreeMap<NodeId, Arc<str>>>>,
 }
@@ -55,24 +62,57 @@ impl Store {
                 Some(entry) => Reply::Value(Arc::clone(&entry.value)),
                 None => Reply::Absent,
             },
+            Command::Increment { key, by } => Reply::Sum(self.increment(index, key, by)),
         }
+    }
+
+    fn increment(&mut self, index: Index, key: &[u8], by: i64) -> Sum {
+        let parse = |entry: &StoreEntry| str::from_utf8(&entry.value).ok()?.parse::<i64>().ok();
+        let old = self.get(key).map_or(Some(0), parse).ok_or(SumError::NotAnInteger)?;
+        let sum = old.checked_add(by).ok_or(SumError::Overflow)?;
+        self.tree.set(key, sum.to_string().as_bytes(), index);
+        Ok(sum)
+    }
+
+    /// Like [`Self::apply`], and records the command as the last one of its session.
+    pub fn apply_in_session(
+        &mut self,
+        serial: Serial,
+        index: Index,
+        command: &Command<'_>,
+    ) -> Reply {
+        let reply = self.apply(index, command);
+        let sum = if let Reply::Sum(sum) = reply { Some(sum) } else { None };
+        self.record_session(serial, index, sum);
+        reply
+    }
+
+    /// The reply to a client's last command, if that was an increment. No other reply needs saving: a write's is always
+    /// the same, and a read can be repeated.
+    pub fn saved_sum(&self, client: u64) -> Option<Sum> {
+        self.sessions.as_ref()?.get(&client)?.sum
     }
 
     /// The last command applied for a client.
     pub fn last_applied_for(&self, client: u64) -> Option<SessionEntry> {
-        self.sessions.as_ref()?.get(&client).copied()
+        Some(self.sessions.as_ref()?.get(&client)?.last)
     }
 
     /// The last command applied for each client, in client order.
     pub fn sessions(&self) -> impl Iterator<Item = (u64, SessionEntry)> {
         let sessions = self.sessions.iter().flat_map(|sessions| sessions.iter());
-        sessions.map(|(client, session)| (*client, *session))
+        sessions.map(|(client, session)| (*client, session.last))
     }
 
-    /// Records that the entry at `index` applied a session's command.
+    /// Records that the entry at `index` applied a session's command, and has no reply to save.
     pub fn record_applied(&mut self, serial: Serial, index: Index) {
-        let sessions = Arc::make_mut(self.sessions.get_or_insert_default());
-        sessions.insert(serial.client, SessionEntry { number: serial.number, by: index });
+        self.record_session(serial, index, None);
+    }
+
+    pub(crate) fn record_session(&mut self, serial: Serial, index: Index, sum: Option<Sum>) {
+        let last = SessionEntry { number: serial.number, by: index };
+        Arc::make_mut(self.sessions.get_or_insert_default())
+            .insert(serial.client, Session { last, sum });
     }
 
     /// Drops all client sessions, and keeps the keys.

@@ -289,7 +289,8 @@ impl StoreChange {
             let (key, new_size) = match command {
                 Command::Set { key, value } => (key, key_bytes(key, value)),
                 Command::Delete { key } => (key, 0),
-                Command::Get { .. } => return total_bytes,
+                // Clients of server processes cannot send an increment.
+                Command::Get { .. } | Command::Increment { .. } => return total_bytes,
             };
             let stored_size =
                 || replica.store().get(key).map_or(0, |stored| key_bytes(key, &stored.value));

@@ -167,6 +167,7 @@ impl SharedLoad {
             }
             Command::Delete { key } => (CommandKind::Delete, key.len(), 0),
             Command::Get { key } => (CommandKind::LoggedGet, key.len(), 0),
+            Command::Increment { .. } => unreachable!("no Redis command becomes an increment"),
         };
         // A small command does not queue behind large ones.
         let bytes_max =

@@ -53,6 +53,7 @@ shipped![
     "too-soon-to-read",
     "follower-read",
     "asked-twice",
+    "paid-twice",
     "too-far-behind",
     "late-snapshot",
     "one-at-a-time",

@@ -242,7 +242,9 @@ impl<'a> Attempt<'a> {
     pub(crate) fn resembles_solution(&self) -> bool {
         let student_actions = comparable_actions(self.actions());
         let model_actions = comparable_actions(self.solution());
-        let is_write = |action: &Action| matches!(action, Action::Submit(_, Request::Set { .. }));
+        let is_write = |action: &Action| {
+            matches!(action, Action::Submit(_, Request::Set { .. } | Request::Increment { .. }))
+        };
         let are_alike =
             |(student, model)| student == model || (is_write(student) && is_write(model));
         student_actions.len() == model_actions.len()
@@ -287,8 +289,14 @@ impl<'a> Attempt<'a> {
     pub(crate) fn solution_writes(&self) -> Vec<String> {
         let mut writes = Vec::new();
         for action in comparable_actions(self.solution()) {
-            if let Action::Submit(_, Request::Set { key, value }) = action {
-                writes.push(format!("{}={}", visible_bytes(&key), visible_bytes(&value)));
+            if let Action::Submit(_, write @ (Request::Set { .. } | Request::Increment { .. })) =
+                action
+            {
+                writes.extend(
+                    write
+                        .as_command()
+                        .map(|it| it.operands(|bytes| visible_bytes(bytes).into_owned())),
+                );
             }
         }
         writes

@@ -99,10 +99,9 @@ fn unacknowledged_commit(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<S
     let mut writes = now.requests().iter().rev().filter_map(|record| {
         let position = record.entry?;
         let server = record.node?;
-        let is_unknown = matches!(record.outcome, Some((Outcome::Unknown(_), _)));
         let is_committed =
             facts.committed_entry(position.index).is_some_and(|entry| entry.term == position.term);
-        if is_unknown && is_committed && !was_answered_before(record.id) {
+        if record.is_in_doubt() && is_committed && !was_answered_before(record.id) {
             Some((position, server))
         } else {
             None
@@ -149,15 +148,15 @@ fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String>
     let mut replaced_indexes = Vec::new();
     for record in now.requests().iter() {
         let Some(LogPosition { index, term }) = record.entry else { continue };
-        let Request::Set { key, value } = &record.what else { continue };
+        let (Request::Set { .. } | Request::Increment { .. }) = &record.what else { continue };
         // Skip entries that were already gone from every log when the user left the story.
         let holder = diverged_logs.iter().find(|(node, _)| node.log().term_at(index) == Some(term));
         let Some(&(_, first_replaced)) = holder else { continue };
         let is_lost = is_replaced(index, term) || (are_all_rules_on && index > first_replaced);
         // With a rule off, a client may hear ok before its entry is committed.
-        let was_acknowledged = matches!(record.outcome, Some((Outcome::Ok, _)));
+        let was_acknowledged = record.received().is_some_and(Outcome::confirms_write);
         if is_lost && !was_acknowledged {
-            writes.push(format!("{}={}", short(key), short(value)));
+            writes.extend(record.what.as_command().map(|command| command.operands(short)));
             replaced_indexes.push(index.min(first_replaced));
         }
     }

@@ -15,6 +15,7 @@ use super::invariants::Invariant;
 use super::leases::{LeaseFault, LeaseLedger};
 use super::logs::END_OF_LOG;
 use super::node_model::{KnownHashes, NodeModel, last_common_index};
+use super::resent::ResentIncrements;
 use super::violation::{DiskLosses, Violation, ViolationKind, describe_log};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
@@ -34,6 +35,8 @@ pub struct Checker {
     pub(super) committed_log: CommittedLog,
     pub(super) ballots: Ballots,
     pub(super) clients: ClientLedger,
+    /// `None` until a request is sent again, or an increment fails.
+    pub(super) resent: Option<Arc<ResentIncrements>>,
     /// `None` until leases are on.
     pub(super) leases: Option<Arc<LeaseLedger>>,
     /// The hashes of recent snapshots, by their last index.
@@ -75,6 +78,7 @@ impl Checker {
             committed_log,
             ballots: Ballots::default(),
             clients: ClientLedger::default(),
+            resent: None,
             leases: None,
             snapshot_hashes: Arc::default(),
             applied_ahead: NodeSet::EMPTY,
@@ -97,6 +101,9 @@ impl Checker {
     pub fn observe(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
         for event in events {
             self.observe_one(event, view);
+        }
+        if self.resent.is_some() {
+            self.check_resent(events, view);
         }
     }
 
@@ -338,6 +345,10 @@ impl Checker {
             Fact::RuleSet { rule, .. } => self.rules = self.rules.with(*rule, false),
             Fact::Asked { request: id, what: request } => self.clients.open_request(*id, request),
             Fact::Answered { request, outcome } => self.on_answered(cx, *request, outcome),
+            Fact::Resent { .. } => _ = self.resent.get_or_insert_default(),
+            Fact::LosingAnswer { request } | Fact::AnswerLost { request } => {
+                self.clients.forget(*request);
+            }
             _ => {}
         }
     }
@@ -364,6 +375,7 @@ impl Checker {
             }
             Fact::Crashed { how } | Fact::Torn { how } => self.on_crashed(cx, *how),
             Fact::Restarted { hard_state, .. } => self.on_restarted(cx, *hard_state),
+            Fact::IncrementFailed { index, .. } => self.on_increment_failed(*index),
             Fact::ServerStarted => {
                 if let Some(node) = cx.view.node(cx.node) {
                     let model = NodeModel::new(node, cx.view.setup().nodes, &mut self.chains);
@@ -393,7 +405,7 @@ impl Checker {
             Event::TermAdopted { to: term, .. } => self.on_term_entered(cx, term),
             Event::ReadIndexSent {
                 request, index, round, answered, lease_age: Some(_), ..
-            } if index < self.clients.last_seen => {
+            } if index < self.clients.known.seen => {
                 self.on_stale_grant(cx, request, round, answered);
             }
             Event::VoteCounted { from, term, .. } => self.on_vote_counted(cx, from, term),

@@ -26,14 +26,33 @@ const RECENT_ANSWERS_MAX: usize = 64;
 pub(super) struct ClientLedger {
     /// The pending requests, oldest first.
     open_requests: VecDeque<OpenRequest>,
-    /// The highest index whose state any answer has revealed to a client.
-    pub(super) last_seen: Index,
-    /// The highest index that has been acknowledged to a client.
-    pub(super) last_acknowledged: Index,
+    /// What all answers so far have told the clients.
+    pub(super) known: Knowledge,
+    known_at_last_request: Knowledge,
+    /// The answers since the last request, which may still be dropped.
+    later_answers: Vec<(RequestId, Knowledge)>,
     /// A direct-mapped cache of the indexes of recently answered entries: see [`answer_slot`].
     recent_answers: [Index; RECENT_ANSWERS_MAX],
     /// `None` until the first request from a client session.
     pub(super) sessions: Option<Arc<Sessions>>,
+}
+
+/// How much of the log clients have learned from answers.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Knowledge {
+    /// The highest index whose state an answer has revealed.
+    pub(super) seen: Index,
+    /// The highest index that has been acknowledged.
+    pub(super) acknowledged: Index,
+}
+
+impl Knowledge {
+    fn with(self, other: Self) -> Self {
+        Self {
+            seen: self.seen.max(other.seen),
+            acknowledged: self.acknowledged.max(other.acknowledged),
+        }
+    }
 }
 
 /// The committed commands of client sessions, read from the log and not from any store.
@@ -83,8 +102,9 @@ impl Default for ClientLedger {
     fn default() -> Self {
         Self {
             open_requests: VecDeque::new(),
-            last_seen: Index::ZERO,
-            last_acknowledged: Index::ZERO,
+            known: Knowledge::default(),
+            known_at_last_request: Knowledge::default(),
+            later_answers: Vec::new(),
             recent_answers: [Index::ZERO; RECENT_ANSWERS_MAX],
             sessions: None,
         }
@@ -94,24 +114,20 @@ impl Default for ClientLedger {
 impl ClientLedger {
     /// Records that a client has made a request.
     pub(super) fn open_request(&mut self, id: RequestId, request: &Request) {
+        self.known_at_last_request = self.known;
+        self.later_answers.clear();
         if request.serial().is_some() {
             self.sessions.get_or_insert_default();
         }
-        let read_key = match request {
+        // A transfer makes no entry and a peek promises nothing, so there is nothing to check.
+        if matches!(request, Request::Transfer { .. } | Request::Peek { .. }) {
+            return;
+        }
+        let read_key = match request.without_serial() {
             Request::Get { key } | Request::Read { key } => Some(Arc::clone(key)),
-            Request::Numbered { what: command, .. } => match &**command {
-                Request::Get { key } => Some(Arc::clone(key)),
-                _ => None,
-            },
-            Request::Set { .. }
-            | Request::Delete { .. }
-            | Request::Members(_)
-            | Request::Voters(_) => None,
-            // A transfer makes no entry and a peek promises nothing, so there is nothing to check. Each request of a
-            // batch has its own event.
-            Request::Transfer { .. } | Request::Peek { .. } | Request::Together(_) => return,
+            _ => None,
         };
-        let seen_before = self.last_seen;
+        let seen_before = self.known.seen;
         self.open_requests.push_back(OpenRequest { id, seen_before, read_key, entry: None });
     }
 
@@ -148,10 +164,22 @@ impl ClientLedger {
     }
 
     /// Records that the entry at an index has answered a request.
-    fn record_answer(&mut self, index: Index) {
-        self.last_seen = self.last_seen.max(index);
-        self.last_acknowledged = self.last_acknowledged.max(index);
+    fn record_answer(&mut self, request: RequestId, index: Index) {
+        self.learn(request, Knowledge { seen: index, acknowledged: index });
         self.recent_answers[answer_slot(index)] = index;
+    }
+
+    fn learn(&mut self, request: RequestId, answer: Knowledge) {
+        self.known = self.known.with(answer);
+        self.later_answers.push((request, answer));
+    }
+
+    /// Records that a request's client never gets an answer, whether or not one was sent.
+    pub(super) fn forget(&mut self, request: RequestId) {
+        self.close_request(request);
+        self.later_answers.retain(|(answered, _)| *answered != request);
+        let answers = self.later_answers.iter().map(|(_, answer)| *answer);
+        self.known = answers.fold(self.known_at_last_request, Knowledge::with);
     }
 
     /// Whether the entry at an index has recently answered a request.
@@ -192,7 +220,11 @@ impl Checker {
             Outcome::Seen { proof, .. } => {
                 self.check_local_read(cx, request, open_request.seen_before, *proof);
             }
-            Outcome::Ok | Outcome::Value(_) | Outcome::Absent | Outcome::Repeated(_) => {
+            Outcome::Ok
+            | Outcome::Value(_)
+            | Outcome::Absent
+            | Outcome::Repeated(_)
+            | Outcome::Sum { .. } => {
                 if let Some((position, hash)) = open_request.entry {
                     self.check_answer_from_log(
                         cx,
@@ -203,6 +235,8 @@ impl Checker {
                     );
                     if let Some(key) = open_request.read_key {
                         self.check_read_value(cx, request, position.index, &key, outcome);
+                    } else if let Outcome::Sum { sum: Ok(sum), done_by } = outcome {
+                        self.check_sum(cx, request, done_by.unwrap_or(position.index), *sum);
                     }
                 } else if open_request.read_key.is_some() {
                     self.check_local_read(cx, request, open_request.seen_before, None);
@@ -253,7 +287,7 @@ impl Checker {
                 format!("answers {request} with #{index}, which belongs to another request");
             self.report(cx, Invariant::Linearizable, problem);
         }
-        self.clients.record_answer(index);
+        self.clients.record_answer(request, index);
     }
 
     /// Whether the committed entry at an index is known to repeat a client's command, or to follow a later one.
@@ -300,7 +334,18 @@ impl Checker {
             let faults = proof.and_then(|proof| self.lease_faults(cx, request, proof));
             self.report_stale_read(cx, problem, faults.unwrap_or_default());
         }
-        self.clients.last_seen = self.clients.last_seen.max(applied);
+        self.clients.learn(request, Knowledge { seen: applied, ..Knowledge::default() });
+    }
+
+    /// Checks that an increment is answered with the value that the entry at `index` left, if the store still has that.
+    fn check_sum(&mut self, cx: EventContext<'_>, request: RequestId, index: Index, sum: i64) {
+        let Some(node) = cx.view.node(cx.node).filter(|node| node.is_up()) else { return };
+        let stored =
+            node.log().entry(index).and_then(command_of).and_then(|it| node.store().get(it.key()));
+        if stored.is_some_and(|it| it.set_by == index && *it.value != *sum.to_string().as_bytes()) {
+            let problem = format!("answers {request} with {sum}, which is not the sum at #{index}");
+            self.report(cx, Invariant::Linearizable, problem);
+        }
     }
 
     /// Checks that a read through the log returns its key's value at that index. It passes if a later entry may have

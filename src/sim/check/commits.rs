@@ -126,7 +126,7 @@ impl Checker {
             other.commit >= index && self.log_hash(other, index, cx.view) == committed_hash
         });
         self.report_different_commit(cx, index, committer.map(|other| other.id));
-        if self.clients.last_acknowledged >= index {
+        if self.clients.known.acknowledged >= index {
             let problem = format!(
                 "treats a different #{index} as committed, but a client was told that the first one is done"
             );
@@ -302,7 +302,8 @@ fn has_effect_of(store: &Store, entry: Entry<'_>) -> bool {
         Some(Command::Delete { key }) => {
             store.get(key).is_none_or(|stored| stored.set_by > entry.index)
         }
-        Some(Command::Get { .. }) | None => true,
+        // The result of an increment depends on the earlier value, which the store no longer has.
+        Some(Command::Get { .. } | Command::Increment { .. }) | None => true,
     }
 }
 

@@ -40,10 +40,52 @@ table! {
     Linearizable("linearizable", "§8"),
     /// A restarted server has what its disk had synced, and refuses to start only if that is damaged.
     RecoveryExact("recovery-exact", "Fig. 2"),
-    /// No client's command is applied twice, however often it is sent.
+    /// No numbered command is applied twice, and no retry changes a counter twice.
     ExactlyOnce("exactly-once", "§8, diss. 6.3"),
     /// A snapshot equals the result of the log up to its index, and installing one undoes no commit.
     SnapshotExact("snapshot-exact", "§7"),
     /// Voters change one at a time or by joint consensus, once the previous change and an entry from the leader's own term are committed.
     QuorumsOverlap("quorums-overlap", "diss. 4.1, raft-dev, July 2015"),
+}
+
+/// How much harm the violation of an invariant has done, the least first.
+#[cfg(feature = "tui")]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Harm {
+    /// No harm yet, but a worse violation can follow.
+    Risk,
+    /// A guarantee about leaders or logs from Figure 3 is broken.
+    Guarantee,
+    /// Servers have applied different commands.
+    Stores,
+    /// A client was given a wrong answer, or its command was lost or applied twice.
+    Client,
+}
+
+#[cfg(feature = "tui")]
+impl Invariant {
+    pub(crate) fn harm(self) -> Harm {
+        match self {
+            Self::VoteOnce
+            | Self::DurableFirst
+            | Self::ElectedByQuorum
+            | Self::FollowsElected
+            | Self::TermMonotonic
+            | Self::CommitQuorum
+            | Self::CommitMonotonic
+            | Self::ProgressBounds
+            | Self::RecoveryExact
+            | Self::QuorumsOverlap => Harm::Risk,
+            Self::ElectionSafety
+            | Self::LeaderAppendOnly
+            | Self::LogMatching
+            | Self::LeaderCompleteness => Harm::Guarantee,
+            Self::StateMachineSafety | Self::SnapshotExact => Harm::Stores,
+            Self::AcknowledgedKept | Self::Linearizable | Self::ExactlyOnce => Harm::Client,
+        }
+    }
+
+    pub(crate) fn is_only_a_risk(self) -> bool {
+        self.harm() == Harm::Risk
+    }
 }

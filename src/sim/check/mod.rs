@@ -25,6 +25,7 @@ mod leases;
 mod logs;
 mod majorities;
 mod node_model;
+mod resent;
 mod resume;
 mod snapshots;
 mod violation;

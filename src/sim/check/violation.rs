@@ -38,7 +38,8 @@ pub struct Violation {
 pub(crate) enum ViolationKind {
     /// A server leads without the votes of a majority. The sentence says how many it needs.
     TooFewVotes,
-
+    /// An increment was sent again without a client and a number. This can happen with all rules on.
+    NoSession,
     Other,
 }
 
@@ -79,6 +80,10 @@ impl Violation {
     /// Names the faults that voided Raft's guarantees, such as `while majority is off, after s2 lost its disk`. If
     /// the run began in a state that is impossible or unchecked, says that too. Otherwise returns `with all rules on`.
     pub fn circumstances(&self) -> String {
+        if self.kind == ViolationKind::NoSession {
+            return "because its retry has no client and number, and so looks like a new command"
+                .to_owned();
+        }
         let DiskLosses { wiped, rotted } = self.outside;
         let mut clauses = Vec::new();
         clauses.extend(self.broken_rules_clause());

@@ -36,6 +36,22 @@ pub enum Action {
     Set(Setting),
     /// Switch one of Raft's rules on or off, on every node.
     SetRule(RuleName, bool),
+    /// A client sends an earlier request again. Only a [`Run`](crate::sim::play::Run) remembers requests, so this fails on
+    /// a bare cluster.
+    Retry(RequestTarget, RequestChoice),
+    /// The client of a request never gets its answer. Like [`Self::Retry`], it needs a `Run`.
+    DropAnswer(RequestChoice),
+}
+
+/// Selects an earlier request.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum RequestChoice {
+    /// The newest one. A retry prefers a command that was left without an answer, and then any command. It skips `load`.
+    Newest,
+    Number(RequestId),
+    /// By the name that a play has given it.
+    Named(Arc<str>),
 }
 
 impl Action {
@@ -175,19 +191,25 @@ pub enum Request {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
     },
-    /// A set, delete or get that is applied once, however often its client retries.
+    /// A command that is applied once, however often its client retries.
     Numbered {
         /// The client, and the command's number in its session.
         serial: Serial,
-        /// The set, delete or get.
+        /// The command.
         what: Arc<Request>,
     },
     /// A membership change.
     Members(MemberChange),
-    /// A batch of sets, deletes and gets that arrive together; each counts as a separate request.
+    /// A batch of commands that arrive together; each counts as a separate request.
     Together(Arc<[Request]>),
     /// Make these servers the voters, by joint consensus.
     Voters(NodeSet),
+    /// Add to the integer that a key holds.
+    Increment {
+        /// 1 to 4096 bytes.
+        key: Arc<[u8]>,
+        by: i64,
+    },
 }
 
 impl Request {
@@ -204,6 +226,7 @@ impl Request {
             Self::Set { key, value } => Command::Set { key, value },
             Self::Delete { key } => Command::Delete { key },
             Self::Get { key } => Command::Get { key },
+            Self::Increment { key, by } => Command::Increment { key, by: *by },
             Self::Numbered { what: inner, .. } => return inner.as_command(),
             Self::Transfer { .. }
             | Self::Read { .. }
@@ -219,6 +242,7 @@ impl Request {
             Self::Set { key, .. }
             | Self::Delete { key }
             | Self::Get { key }
+            | Self::Increment { key, .. }
             | Self::Read { key }
             | Self::Peek { key } => Some(key),
             Self::Numbered { what: inner, .. } => inner.key(),
@@ -251,6 +275,11 @@ impl Request {
             Self::Together(requests) => requests,
             request => std::slice::from_ref(request),
         }
+    }
+
+    /// The command of a [`Self::Numbered`] request, or else the request itself.
+    pub(crate) fn without_serial(&self) -> &Self {
+        if let Self::Numbered { what, .. } = self { what } else { self }
     }
 
     /// The serial number, if the command belongs to a client session.

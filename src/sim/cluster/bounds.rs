@@ -8,7 +8,7 @@ use super::event::{ArmedCrash, Setting};
 use super::latency::LATENCY_MAX;
 use super::settings::{BURST_MAX, NetworkSettings, Setup};
 use super::step::Step;
-use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::raft::command::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::raft::ids::NODES_MAX;
 use crate::raft::log::addresses::ADDRESS_BYTES_MAX;
 use crate::raft::node::NodeSettings;
@@ -169,9 +169,6 @@ fn check_request(request: &Request) -> Result<(), OutOfBounds> {
         return Ok(());
     };
     check("the length of the key", key.len() as u64, 1..=KEY_BYTES_MAX as u64)?;
-    let value_len = match request.as_command() {
-        Some(Command::Set { value, .. }) => value.len(),
-        _ => 0,
-    };
+    let value_len = request.as_command().and_then(|it| it.value()).map_or(0, <[u8]>::len);
     check("the length of the value", value_len as u64, 0..=VALUE_BYTES_MAX as u64)
 }

@@ -5,6 +5,7 @@ use super::action::Request;
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, RequestId};
 use super::member::{MemberEnv, PendingSync, Process, SimMember};
 use super::network::SimTransport;
+use crate::raft::command::SumError;
 use crate::raft::ids::Index;
 use crate::raft::log::HardState;
 use crate::raft::node::{Decision, Effects, RaftNode, RuleName, SaveNumber};
@@ -85,11 +86,15 @@ impl Host for SimHost<'_, '_> {
     }
 
     fn answer(&mut self, request: RequestId, outcome: Outcome, disabled_rule: Option<RuleName>) {
-        self.env.recorder.record_despite(disabled_rule, Fact::Answered { request, outcome });
+        self.env.answer_despite(disabled_rule, request, outcome);
     }
 
     fn repeated(&mut self, retry: Retry, disabled_rule: Option<RuleName>) {
         self.env.recorder.record_despite(disabled_rule, Fact::Repeated(retry));
+    }
+
+    fn increment_failed(&mut self, index: Index, why: SumError) {
+        self.env.recorder.record(Fact::IncrementFailed { index, why });
     }
 }
 

@@ -12,7 +12,7 @@ use super::trace::EventRecorder;
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::log::{Config, HardState, RaftLog};
 use crate::raft::node::{
-    Behaviour, Digest, Effects, NodeSettings, RaftNode, Role, Rules, SaveNumber,
+    Behaviour, Digest, Effects, NodeSettings, RaftNode, Role, RuleName, Rules, SaveNumber,
 };
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::server::Server;
@@ -152,7 +152,27 @@ pub(super) struct MemberEnv<'a> {
 impl MemberEnv<'_> {
     /// Records the current member's answer to a client.
     pub(super) fn answer(&mut self, request: RequestId, outcome: Outcome) {
-        self.recorder.record(Fact::Answered { request, outcome });
+        self.answer_despite(None, request, outcome);
+    }
+
+    /// Like [`Self::answer`]. `disabled_rule` would have prevented the answer, had it been on.
+    pub(super) fn answer_despite(
+        &mut self,
+        disabled_rule: Option<RuleName>,
+        request: RequestId,
+        outcome: Outcome,
+    ) {
+        let mut is_lost = false;
+        if let Some(dropped) = &mut self.network.dropped_answers
+            && dropped.contains(&request)
+        {
+            Arc::make_mut(dropped).remove(&request);
+            is_lost = outcome.is_sent();
+        }
+        self.recorder.record_despite(disabled_rule, Fact::Answered { request, outcome });
+        if is_lost {
+            self.recorder.record_global(Fact::AnswerLost { request });
+        }
     }
 }
 

@@ -54,7 +54,7 @@ pub use network::Network;
 pub use plan::{Absence, ActionError, Plan, PlanStatus};
 pub use settings::{BURST_MAX, NetworkSettings, Preset, Setup};
 pub use state_hash::StateHash;
-pub use step::{NoEffect, Step, StepError, StepOutcome};
+pub use step::{EarlierTry, NoEffect, Step, StepError, StepOutcome};
 pub(crate) use tick::looks_like_load;
 pub use trace::TraceHash;
 pub use view::{ClusterView, NodeView};

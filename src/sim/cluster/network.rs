@@ -8,12 +8,14 @@ use super::latency::Latencies;
 use super::settings::NetworkSettings;
 use super::step::StepError;
 use super::trace::EventRecorder;
+use crate::raft::ids::RequestId;
 use crate::raft::ids::{NodeId, NodeMap, NodeSet, Tick};
 use crate::raft::log::addresses::Addresses;
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::{
     Envelope, InFlight, MemTransport, MessageKind, MessageNumber, Transport, wire,
 };
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The state of all links.
@@ -33,6 +35,8 @@ pub struct Network {
     /// Messages that match one of these are dropped when they are sent. Sorted and without duplicates.
     pub(super) losses: Vec<MessageFilter>,
     pub(super) latencies: Latencies,
+    /// The waiting requests whose answers will be lost.
+    pub(super) dropped_answers: Option<Arc<BTreeSet<RequestId>>>,
     /// The addresses of new servers; set only when replaying server processes.
     pub(super) addresses: Option<Arc<Addresses>>,
     pub(super) rng: SeededRng,
@@ -65,6 +69,7 @@ impl Network {
             holds: Vec::new(),
             losses: Vec::new(),
             latencies: None,
+            dropped_answers: None,
             addresses: None,
             rng,
             skipped_draws: 0,

@@ -5,7 +5,7 @@
 use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request, RequestTarget};
 use super::bounds::check_timers;
 use super::cluster::{Cluster, EventBuffer};
-use super::event::{Cause, CrashKind, Fact, Loss, Setting};
+use super::event::{Cause, CrashKind, Fact, Loss, RequestId, Setting};
 use super::member::{MemberEnv, SimMember};
 use super::step::{NoEffect, Step, StepError, StepOutcome};
 use super::tick::Load;
@@ -54,13 +54,23 @@ impl Cluster {
             }
             Step::Submit(target, request) => {
                 self.check_member_change(request)?;
-                self.submit(*target, request, buffer);
-                // Not an error, and the request has used up its number, because saved runs have such requests.
-                if let RequestTarget::Node(node) = *target
-                    && !self.members.nodes().contains(node)
-                {
-                    return Ok(StepOutcome::Nothing(NoEffect::NoSuchNode(node)));
-                }
+                return Ok(self.send_request(*target, request, buffer));
+            }
+            Step::Retry(target, earlier) => {
+                self.check_member_change(&earlier.what)?;
+                let request = RequestId(self.last_request().0 + 1);
+                self.record_action(
+                    Fact::Resent { request, of: earlier.id, entry: earlier.entry },
+                    buffer,
+                );
+                return Ok(self.send_request(*target, &earlier.what, buffer));
+            }
+            &Step::DropAnswer { request, is_answered: true } => {
+                self.record_action(Fact::AnswerLost { request }, buffer);
+            }
+            &Step::DropAnswer { request, is_answered: false } => {
+                Arc::make_mut(self.network.dropped_answers.get_or_insert_default()).insert(request);
+                self.record_action(Fact::LosingAnswer { request }, buffer);
             }
             Step::Load(every) => {
                 self.load = every.map(Load::new);
@@ -70,6 +80,22 @@ impl Cluster {
             Step::SetRule(rule, is_on) => self.set_rule(*rule, *is_on, buffer),
         }
         Ok(StepOutcome::Done)
+    }
+
+    fn send_request(
+        &mut self,
+        target: RequestTarget,
+        request: &Request,
+        buffer: &mut EventBuffer,
+    ) -> StepOutcome {
+        self.submit(target, request, buffer);
+        match target {
+            // Not an error, and the request has used up its number, because saved runs have such requests.
+            RequestTarget::Node(node) if !self.members.nodes().contains(node) => {
+                StepOutcome::Nothing(NoEffect::NoSuchNode(node))
+            }
+            _ => StepOutcome::Done,
+        }
     }
 
     /// Checks that a membership change names an existing server, or the next new ones.

@@ -5,7 +5,7 @@
 
 use super::action::{Action, MessageAction, MessageChoice, MessageFilter, NodeAction, Pick};
 use super::cluster::{Cluster, EventBuffer};
-use super::event::Loss;
+use super::event::{Loss, RequestId};
 use super::step::{NoEffect, Step, StepError, StepOutcome};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::transport::{MessageKind, MessageNumber};
@@ -75,6 +75,22 @@ pub enum ActionError {
     /// Deliveries kept causing more deliveries.
     #[error("more than {FLUSH_DELIVERIES_MAX} deliveries, and still more to deliver")]
     FlushEndless,
+    #[error("no such request is on record")]
+    NoSuchRequest,
+    #[error("no client has sent a request yet")]
+    NoRequestYet,
+    #[error(
+        "all recent requests come from `load`: name a request with `as` to send it again later"
+    )]
+    OnlyLoad,
+    #[error("a cluster does not remember requests: perform this action on a `Run`")]
+    NeedsRun,
+    #[error("the answer to {0} is already dropped")]
+    AnswerDropped(RequestId),
+    #[error("{0} has no answer that could be lost")]
+    NoAnswer(RequestId),
+    #[error("the client of {0} already has its answer: drop it before the next tick or request")]
+    AnswerArrived(RequestId),
 }
 
 /// The reason that no matching message is in flight.
@@ -131,8 +147,13 @@ impl Plan {
             Action::Load(every) => Remaining::single(Step::Load(*every)),
             Action::Set(setting) => Remaining::single(Step::Set(*setting)),
             Action::SetRule(rule, is_on) => Remaining::single(Step::SetRule(*rule, *is_on)),
+            Action::Retry(..) | Action::DropAnswer(_) => return Err(ActionError::NeedsRun),
         };
         Ok(Self { remaining, remarks, last: None })
+    }
+
+    pub(crate) fn of_step(step: Step) -> Self {
+        Self { remaining: Remaining::single(step), ..Self::default() }
     }
 
     /// The reasons why parts of the action have had no effect so far.

@@ -307,7 +307,8 @@ impl Network {
             holds,
             losses,
             latencies: _,
-            // No server's decisions depend on addresses.
+            // No server's decisions depend on addresses, or on what its clients hear.
+            dropped_answers: _,
             addresses: _,
             rng,
             skipped_draws,

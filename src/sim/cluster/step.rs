@@ -5,13 +5,15 @@
 
 use super::action::{
     Action, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
-    RequestTarget,
+    RequestChoice, RequestTarget,
 };
 use super::bounds::{OutOfBounds, SlowHeartbeat};
-use super::event::Setting;
+use super::event::{RequestId, Setting};
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::log::LogPosition;
 use crate::raft::node::RuleName;
 use crate::raft::transport::MessageNumber;
+use std::sync::Arc;
 use thiserror::Error;
 
 /// An action on one node or one message, or the next part of a tick.
@@ -33,6 +35,23 @@ pub enum Step {
     Set(Setting),
     /// Switch a rule on (`true`) or off.
     SetRule(RuleName, bool),
+    /// A client sends a request again.
+    Retry(RequestTarget, Arc<EarlierTry>),
+    /// Lose an answer: now if the request is answered, and otherwise when it is.
+    DropAnswer {
+        request: RequestId,
+        is_answered: bool,
+    },
+}
+
+/// The request that a [`Step::Retry`] repeats.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct EarlierTry {
+    pub id: RequestId,
+    pub what: Request,
+    /// Its entry, if a leader has appended one.
+    pub entry: Option<LogPosition>,
 }
 
 impl Step {
@@ -52,6 +71,10 @@ impl Step {
             Self::Load(every) => Action::Load(*every),
             Self::Set(setting) => Action::Set(*setting),
             Self::SetRule(rule, is_on) => Action::SetRule(*rule, *is_on),
+            Self::Retry(target, earlier) => {
+                Action::Retry(*target, RequestChoice::Number(earlier.id))
+            }
+            Self::DropAnswer { request, .. } => Action::DropAnswer(RequestChoice::Number(*request)),
         })
     }
 }

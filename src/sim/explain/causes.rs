@@ -91,7 +91,9 @@ fn cause_searches(event: &ClusterEvent) -> Vec<CauseSearch> {
         }
         Fact::Written { .. } | Fact::Durable { .. } => vec![CauseSearch::SameInput(needs_saving)],
         Fact::Asked { .. } => return Vec::new(),
-        Fact::Repeated(_) => vec![CauseSearch::SameInput(by_same_node!(Event::Applied { .. }))],
+        Fact::Repeated(_) | Fact::IncrementFailed { .. } => {
+            vec![CauseSearch::SameInput(by_same_node!(Event::Applied { .. }))]
+        }
         Fact::Answered { outcome, .. } => searches_for_answer(outcome),
         Fact::Node(decision) => searches_for_node_event(decision, event.node),
         _ => Vec::new(),
@@ -147,6 +149,7 @@ fn searches_for_answer(outcome: &Outcome) -> Vec<CauseSearch> {
         | Outcome::Value(_)
         | Outcome::Absent
         | Outcome::Repeated(_)
+        | Outcome::Sum { .. }
         | Outcome::Refused(Refusal::Outdated(_)) => by_same_node!(Event::Applied { .. }),
         Outcome::Unknown(UnknownReason::StoppedLeading) => {
             by_same_node!(Event::SteppedDown { .. } | Event::Applied { .. })

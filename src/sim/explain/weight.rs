@@ -38,7 +38,7 @@ pub enum Class {
     Refusal,
     /// A leader commits, or must not commit an entry that a majority has.
     Commit,
-    /// A follower rejects an append, or a server skips a repeated command.
+    /// A follower rejects an append, a command is skipped or fails, or its answer is lost.
     Rejection,
     /// A leader steps down.
     StepDown,
@@ -72,7 +72,9 @@ impl Class {
             | Fact::Healed(_) => Self::Fault,
             Fact::Answered { outcome: Outcome::Refused(_), .. } => Self::Refusal,
             Fact::Answered { .. } => Self::Answer,
-            Fact::Repeated(_) => Self::Rejection,
+            Fact::Repeated(_) | Fact::IncrementFailed { .. } | Fact::AnswerLost { .. } => {
+                Self::Rejection
+            }
             Fact::Copied { .. }
             | Fact::Lost { .. }
             | Fact::Delayed { .. }
@@ -87,6 +89,8 @@ impl Class {
             | Fact::CrashArmed(_)
             | Fact::LoadSet { .. }
             | Fact::RuleSet { .. }
+            | Fact::Resent { .. }
+            | Fact::LosingAnswer { .. }
             | Fact::ServerStarted => Self::Other,
         }
     }
@@ -223,6 +227,9 @@ pub(crate) fn is_intervention(event: &ClusterEvent) -> bool {
             | Fact::Asked { .. }
             | Fact::Answered { .. }
             | Fact::Repeated(_)
+            | Fact::IncrementFailed { .. }
+            | Fact::Resent { .. }
+            | Fact::AnswerLost { .. }
     )
 }
 
@@ -237,6 +244,7 @@ pub(crate) fn is_worth_reporting(event: &ClusterEvent) -> bool {
                 | Event::Commit { by: CommitCause::Counted { .. }, .. }
                 | Event::Campaign { .. }
         ) | Fact::Answered { .. }
+            | Fact::AnswerLost { .. }
             | Fact::Restarted { .. }
             | Fact::Crashed { .. }
             | Fact::Torn { .. }

@@ -109,13 +109,17 @@ pub enum Same {
 #[non_exhaustive]
 pub enum ExpectedOutcome {
     Ok,
-    /// A read found this value.
+    /// A read found this value, or an increment left it.
     Value(Arc<[u8]>),
     /// A read found no such key.
     None,
     Pending,
     Refused,
     Unknown,
+    /// An increment changed nothing.
+    Error,
+    /// The client never gets the answer. A waiting request can be both lost and pending.
+    Lost,
 }
 
 /// The keywords for outcomes.
@@ -125,6 +129,8 @@ pub const OUTCOMES: &[(&str, ExpectedOutcome)] = &[
     ("pending", ExpectedOutcome::Pending),
     ("refused", ExpectedOutcome::Refused),
     ("unknown", ExpectedOutcome::Unknown),
+    ("error", ExpectedOutcome::Error),
+    ("lost", ExpectedOutcome::Lost),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -46,6 +46,13 @@ pub fn holds<'a>(
         Condition::Same(state, nodes) => check_same(*state, nodes, view),
         Condition::Request { name, is: is_equal, outcome: expected } => {
             let found = observations.outcome(name);
+            let expects_loss = *expected == ExpectedOutcome::Lost;
+            // The loss of an answer hides what it says.
+            if observations.is_answer_lost(name)
+                && (expects_loss || found.is_some_and(Outcome::is_sent))
+            {
+                return require(expects_loss == *is_equal, Unmet::AnswerLost(name));
+            }
             let unmet = Unmet::Request { name, found, expected };
             let is_match = ExpectedOutcome::of(found) == *expected;
             require(is_match == *is_equal, unmet)
@@ -163,6 +170,7 @@ impl ExpectedOutcome {
                 Self::Value(value.clone())
             }
             Some(Outcome::Absent | Outcome::Seen { value: None, .. }) => Self::None,
+            Some(outcome @ Outcome::Sum { .. }) => outcome.value().map_or(Self::Error, Self::Value),
             Some(Outcome::Refused(_)) => Self::Refused,
             Some(Outcome::Unknown(_) | Outcome::NotTransferred(_)) => Self::Unknown,
         }

@@ -17,6 +17,7 @@ use super::print::action_text;
 use super::run::Run;
 use super::statement::{Allowed, Instruction, SourcePosition, Statement, Text};
 use super::token::tokens;
+use crate::sim::cluster::action::RequestChoice;
 use crate::sim::cluster::action::{Action, NodeSelector};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -164,9 +165,16 @@ impl Allowed {
     fn uses(&self, actions: &[Action], nodes: u64) -> u64 {
         actions
             .iter()
-            .filter(|action| starts_with_tokens(&action_text(action), &self.beginning))
+            .filter(|action| self.covers(action))
             .map(|action| target_count(action, nodes))
             .sum()
+    }
+
+    /// A task that allows any command also allows a plain `retry`.
+    fn covers(&self, action: &Action) -> bool {
+        starts_with_tokens(&action_text(action), &self.beginning)
+            || (matches!(action, Action::Retry(_, RequestChoice::Newest))
+                && &*self.beginning == "submit")
     }
 
     /// The first word of the statements that it allows.
@@ -223,8 +231,7 @@ impl Task<'_> {
             let verb = FORBIDDEN_BY_DEFAULT.into_iter().find(|verb| starts_with(verb))?;
             return Some(ActionNotAllowed::NotNamed(verb.into()));
         }
-        let Some(allowed) = self.allowed.iter().find(|allowed| starts_with(&allowed.beginning))
-        else {
+        let Some(allowed) = self.allowed.iter().find(|allowed| allowed.covers(next)) else {
             let prefixes = self.allowed.iter().map(|allowed| Arc::clone(&allowed.beginning));
             return Some(ActionNotAllowed::Only(prefixes.collect()));
         };

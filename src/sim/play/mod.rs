@@ -12,6 +12,7 @@
 pub mod completion;
 #[doc(hidden)]
 pub mod condition;
+mod earlier_requests;
 #[doc(hidden)]
 pub mod evaluate;
 #[doc(hidden)]

@@ -56,13 +56,16 @@ impl Observations {
                 Fact::Answered { request, outcome } => {
                     if let Some(serial) = self.pending_serials.get(request).copied() {
                         Arc::make_mut(&mut self.pending_serials).remove(request);
-                        if let Outcome::Repeated(_) = outcome
+                        if outcome.done_by().is_some()
                             && let Some(node) = event.node
                         {
                             seen.repeats.entry(serial_text(serial)).or_default().insert(node);
                         }
                     }
                     Arc::make_mut(&mut self.requests).record_outcome(*request, outcome);
+                }
+                Fact::LosingAnswer { request } | Fact::AnswerLost { request } => {
+                    Arc::make_mut(&mut self.requests).record_loss(*request);
                 }
                 _ => {}
             }
@@ -88,6 +91,11 @@ impl Observations {
     /// The outcome of the named request; `None` while it is pending.
     pub fn outcome(&self, name: &Name) -> Option<&Outcome> {
         self.requests.named_outcomes.get(&self.request(name)?)
+    }
+
+    /// Whether the client of the named request never gets its answer.
+    pub fn is_answer_lost(&self, name: &Name) -> bool {
+        self.request(name).is_some_and(|request| self.requests.lost_answers.contains(&request))
     }
 
     /// The number of matching messages sent since the counters were reset.
@@ -234,9 +242,17 @@ struct Requests {
     waiting: BTreeSet<RequestId>,
     /// The latest outcomes of unnamed requests.
     unnamed_outcomes: BTreeMap<RequestId, Outcome>,
+    /// The named requests whose answers are dropped.
+    lost_answers: BTreeSet<RequestId>,
 }
 
 impl Requests {
+    fn record_loss(&mut self, request: RequestId) {
+        if self.waiting.contains(&request) || self.named_outcomes.contains_key(&request) {
+            self.lost_answers.insert(request);
+        }
+    }
+
     fn record_outcome(&mut self, request: RequestId, outcome: &Outcome) {
         if self.waiting.remove(&request) {
             self.named_outcomes.insert(request, outcome.clone());

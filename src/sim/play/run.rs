@@ -91,9 +91,7 @@ impl Run {
     pub fn begin(&mut self, instruction: &Instruction) -> Result<(), ActionError> {
         let active = match instruction {
             Instruction::Act { action, name } => {
-                let plan = Plan::new(action, &self.cluster)
-                    .map_err(|error| self.add_loss_reason(error))?;
-                ActiveInstruction { plan, name: name.clone() }
+                ActiveInstruction { plan: self.plan(action)?, name: name.clone() }
             }
             _ => ActiveInstruction { plan: Plan::default(), name: None },
         };
@@ -111,6 +109,14 @@ impl Run {
         self.active = Some(active);
         self.no_effect_reasons.clear();
         Ok(())
+    }
+
+    fn plan(&self, action: &Action) -> Result<Plan, ActionError> {
+        match action {
+            Action::Retry(target, choice) => self.retry_step(*target, choice).map(Plan::of_step),
+            Action::DropAnswer(choice) => self.drop_step(choice).map(Plan::of_step),
+            _ => Plan::new(action, &self.cluster).map_err(|error| self.add_loss_reason(error)),
+        }
     }
 
     /// If `error` is about a missing message, and that message was lost, adds the reason for the loss. The cluster does
@@ -143,6 +149,7 @@ impl Run {
             && let Some(name) = name.take()
         {
             self.observations.name(self.cluster.last_request(), name);
+            self.requests.keep(self.cluster.last_request());
         }
         if status != Ok(PlanStatus::More) {
             self.no_effect_reasons.extend_from_slice(plan.remarks());

@@ -15,8 +15,9 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct NewestWrite {
     pub(crate) index: Index,
-    /// The write itself: a `Set` or a `Delete`.
     pub(crate) what: Request,
+    /// The value that it left; `None` for a delete.
+    value: Option<Arc<[u8]>>,
     /// Its request, and the tick of its acknowledgement. `None` if that is no longer on record; a client has then been told
     /// of this entry or a later one.
     pub(crate) acknowledged: Option<(RequestId, Tick)>,
@@ -40,13 +41,23 @@ impl NewestWrite {
             let furthest = view.nodes().max_by_key(|node| node.applied_index())?;
             let newest = furthest.store().get(key).filter(|it| it.set_by <= forgotten_through)?;
             let what = Request::Set { key: key.into(), value: Arc::clone(&newest.value) };
-            Some(Self { index: newest.set_by, what, acknowledged: None })
+            let value = Some(Arc::clone(&newest.value));
+            Some(Self { index: newest.set_by, what, value, acknowledged: None })
         })
     }
 
     fn of_record(record: &RequestRecord) -> Option<Self> {
         let (index, tick) = acknowledgement(record)?;
-        Some(Self { index, what: record.what.clone(), acknowledged: Some((record.id, tick)) })
+        let value = match record.what.without_serial() {
+            Request::Set { value, .. } => Some(Arc::clone(value)),
+            _ => record.received()?.value(),
+        };
+        Some(Self {
+            index,
+            what: record.what.clone(),
+            value,
+            acknowledged: Some((record.id, tick)),
+        })
     }
 
     /// Whether it had replaced the value that a server gave. `applied` is that server's applied index now.
@@ -57,22 +68,14 @@ impl NewestWrite {
             Outcome::Absent => (None, applied),
             _ => return false,
         };
-        let written = match self.what.as_command() {
-            Some(Command::Set { value, .. }) => Some(value),
-            _ => None,
-        };
-        applied < self.index && value != written
+        applied < self.index && value != self.value.as_deref()
     }
 }
 
 /// The index of the entry that carried out a write, and the tick at which its client was told so.
 pub(super) fn acknowledgement(record: &RequestRecord) -> Option<(Index, Tick)> {
-    let (outcome, tick) = record.outcome.as_ref()?;
-    let index = match outcome {
-        Outcome::Ok => record.entry?.index,
-        Outcome::Repeated(index) => *index,
-        _ => return None,
-    };
-    matches!(record.what.as_command()?, Command::Set { .. } | Command::Delete { .. })
-        .then_some((index, *tick))
+    let (_, tick) = record.outcome.as_ref()?;
+    let outcome = record.received().filter(|outcome| outcome.confirms_write())?;
+    let index = outcome.done_by().or(record.entry.map(|entry| entry.index))?;
+    record.what.as_command()?.is_write().then_some((index, *tick))
 }

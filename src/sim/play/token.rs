@@ -146,6 +146,8 @@ pub enum Symbol {
     OpenSet,
     CloseSet,
     Plus,
+    PlusEqual,
+    MinusEqual,
 }
 
 /// Every spelling of every symbol. Longer ones precede their prefixes; a symbol's last spelling is the one printed.
@@ -172,6 +174,8 @@ pub const SYMBOLS: &[(&str, Symbol)] = &[
     ("│", Symbol::Bar),
     ("|", Symbol::Bar),
     ("*", Symbol::Star),
+    ("+=", Symbol::PlusEqual),
+    ("-=", Symbol::MinusEqual),
     ("+", Symbol::Plus),
     ("[", Symbol::OpenLog),
     ("]", Symbol::CloseLog),

@@ -60,6 +60,8 @@ pub enum Unmet<'a> {
     /// An invariant that should have been violated still holds.
     #[error("{0} still holds")]
     Whole(Invariant),
+    #[error("the answer to {0} is lost")]
+    AnswerLost(&'a Name),
 }
 
 /// What a condition counts.

@@ -48,8 +48,9 @@ impl FeedRow {
 
     /// Whether the row may join one for another server.
     pub(super) fn can_merge(&self, feed: &FeedEvents<'_>) -> bool {
-        let can_merge =
-            |it: &ClusterEvent| can_share_row(it) || matches!(it.fact, Fact::Repeated(_));
+        let can_merge = |it: &ClusterEvent| {
+            can_share_row(it) || matches!(it.fact, Fact::Repeated(_) | Fact::IncrementFailed { .. })
+        };
         self.is_plain_step() && self.step_events(feed).next().is_some_and(can_merge)
     }
 
@@ -100,7 +101,8 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
         return false;
     }
     let (Fact::Node(decision_a), Fact::Node(decision_b)) = (&a.fact, &b.fact) else {
-        return matches!(a.fact, Fact::Repeated(_)) && a.fact == b.fact;
+        return matches!(a.fact, Fact::Repeated(_) | Fact::IncrementFailed { .. })
+            && a.fact == b.fact;
     };
     match (decision_a, decision_b) {
         (Event::Taken { first, last, .. }, Event::Taken { first: first_b, last: last_b, .. }) => {

@@ -1,4 +1,4 @@
-//! Client commands: set, get and delete, with any keys and values.
+//! Client commands: set, get, delete and increment, with any keys and values.
 //!
 //! A value is the rest of the line, and needs no quotes. A line with two likely meanings is refused, and the error shows
 //! how to type each of them.
@@ -11,19 +11,21 @@ use crate::sim::play::parse_error::nearest;
 use crate::sim::play::print::quoted;
 use crate::sim::play::statement::COUNT_MAX;
 use crate::sim::play::typed_server;
-use crate::sim::play::verbs::{verb_called, verb_named};
+use crate::sim::play::verbs::{AMOUNT_RULE, signed_amount, verb_called, verb_named};
 use std::sync::Arc;
 
-pub(crate) const FORMS: &str = "set KEY VALUE, get KEY or delete KEY";
+pub(crate) const FORMS: &str = "KEY=VALUE, KEY+=N, get KEY or delete KEY";
 
 const SET_VERBS: &str = "set put write";
 const DELETE_VERBS: &str = "delete del rm remove unset";
 const READ_VERBS: &str = "get read";
+const INCREMENT_VERBS: &str = "incr inc incrby increment";
+const DECREMENT_VERBS: &str = "decr dec decrby decrement";
 /// Words that are ignored before a command.
 const COMMAND_PREFIXES: &str = "submit redis-cli etcdctl";
 /// Common commands of Redis, etcd, SQL and shells, which must not be mistaken for keys.
-const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize dec decr decrby decrement dump echo erase \
-    exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset inc incr incrby increment \
+const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize dump echo erase \
+    exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset \
     info insert keys lease list llen lookup lpop lpush lrange ls member mget mset multi persist ping print publish query rename \
     rpop rpush sadd scan select setex setnx show smembers strlen subscribe ttl txn type unlink update watch zadd zrange";
 /// Unsupported commands, each with the input to suggest instead.
@@ -35,7 +37,7 @@ const ALTERNATIVES: [(&str, &str); 3] = [
 /// Words that suggest that the text after a key is more than a value, as in `set x 5 EX 60`.
 const OPTIONS: &str = "ex px exat pxat nx xx keepttl ttl";
 /// Words that may stand between a key and its value, as in `set x to 5`.
-const CONNECTIVES: &str = "to := <- -> ← : += -=";
+const CONNECTIVES: &str = "to := <- -> ← :";
 
 pub(crate) struct ClientCommand {
     /// The server that the line names, if any.
@@ -56,7 +58,11 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
     };
     let mut requests =
         split_commands(line).into_iter().map(parse_with_serial).collect::<Result<Vec<_>, _>>()?;
-    if requests.len() > 1 && requests.iter().all(|request| matches!(request, Request::Set { .. })) {
+    if requests.len() > 1
+        && requests
+            .iter()
+            .all(|request| matches!(request, Request::Set { .. } | Request::Increment { .. }))
+    {
         requests = vec![Request::Together(requests.into())];
     }
     Ok(ClientCommand { target, requests })
@@ -64,7 +70,8 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
 
 /// Whether a line starts with `KEY=`, or with a verb of the store.
 pub(crate) fn is_explicit(line: &str) -> bool {
-    let verbs = [SET_VERBS, DELETE_VERBS, READ_VERBS, COMMAND_PREFIXES];
+    let verbs =
+        [SET_VERBS, DELETE_VERBS, READ_VERBS, INCREMENT_VERBS, DECREMENT_VERBS, COMMAND_PREFIXES];
     is_pair(line) || verbs.iter().any(|verbs| strip_verb(line, verbs).is_some())
 }
 
@@ -84,7 +91,7 @@ pub(crate) fn cluster_verb(line: &str) -> Option<&'static str> {
 /// where the word is a key.
 fn strip_verb<'a>(line: &'a str, verbs: &str) -> Option<&'a str> {
     let (word, rest) = first_word(line);
-    (is_one_of(word, verbs) && !rest.starts_with('=')).then_some(rest)
+    (is_one_of(word, verbs) && !starts_with_assignment(rest)).then_some(rest)
 }
 
 /// Splits off a server that is followed by more words: `s2 ..`, `@s2 ..` or `s2: ..`.
@@ -95,7 +102,11 @@ fn split_server(text: &str) -> Option<(RequestTarget, &str)> {
 }
 
 pub(super) fn is_pair(text: &str) -> bool {
-    split_key(text).is_some_and(|(_, rest)| rest.starts_with('='))
+    split_key(text).is_some_and(|(_, rest)| starts_with_assignment(rest))
+}
+
+fn starts_with_assignment(text: &str) -> bool {
+    ["=", "+=", "-="].iter().any(|sign| text.starts_with(sign))
 }
 
 /// Splits a line at semicolons, commas or spaces, but only if every part is a command.
@@ -163,6 +174,10 @@ fn parse_request(text: &str) -> Result<Request, String> {
         Ok(Request::Read { key: parse_single_key("read", key)? })
     } else if let Some(key) = strip_verb(text, DELETE_VERBS) {
         Ok(Request::Delete { key: parse_single_key("delete", key)? })
+    } else if let Some(arguments) = strip_verb(text, INCREMENT_VERBS) {
+        parse_increment(arguments, 1)
+    } else if let Some(arguments) = strip_verb(text, DECREMENT_VERBS) {
+        parse_increment(arguments, -1)
     } else if let Some(arguments) = strip_verb(text, SET_VERBS) {
         parse_write(arguments)
     } else {
@@ -213,12 +228,41 @@ fn parse_single_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
     Ok(key.as_bytes().into())
 }
 
-/// Parses `KEY=VALUE` or `KEY VALUE`.
+/// Parses `KEY`, `KEY N` or `KEY by N`.
+fn parse_increment(text: &str, sign: i128) -> Result<Request, String> {
+    let (key, rest) = split_key(text).ok_or("a key is missing: type KEY+=N, or KEY-=N")?;
+    let amount = strip_verb(rest, "by").unwrap_or(rest);
+    increment(&key, if amount.is_empty() { "1" } else { amount }, sign)
+}
+
+fn increment(key: &str, amount: &str, sign: i128) -> Result<Request, String> {
+    let (number, rest) = first_word(amount.trim());
+    let by = signed_amount(number, sign).ok_or_else(|| format!("{AMOUNT_RULE}, as in bal+=10"))?;
+    if !rest.is_empty() {
+        return Err(
+            "only a client and a number may follow the amount, as in bal+=10 c1:1".to_owned()
+        );
+    }
+    Ok(Request::Increment { key: key.as_bytes().into(), by })
+}
+
+/// Parses `KEY=VALUE`, `KEY VALUE`, `KEY+=N` or `KEY-=N`.
 fn parse_write(text: &str) -> Result<Request, String> {
     let (key, rest) =
         split_key(text).ok_or("a key is missing: type set KEY VALUE, or KEY=VALUE")?;
     let before = &text[..text.len() - rest.len()];
     let typed_key = before.trim_end();
+    for (symbol, sign) in [('+', 1), ('-', -1)] {
+        // In `n+=1`, `split_key` leaves the sign on the key. `c++=1` still sets `c++`.
+        let name = before
+            .strip_suffix(symbol)
+            .filter(|it| it.ends_with(|last| last != '+' && last != '-'));
+        let (name, rest) =
+            name.map_or((&*key, rest.strip_prefix(symbol)), |name| (name, Some(rest)));
+        if let Some(amount) = rest.and_then(|rest| rest.strip_prefix('=')) {
+            return increment(name, amount, sign);
+        }
+    }
     let value = rest.strip_prefix('=').unwrap_or(rest).trim_start();
     if value.is_empty() {
         return Err(format!(
@@ -323,6 +367,9 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
     if rest.starts_with(['+', '-', '*']) && rest[1..].starts_with(['=', '+', '-']) {
         return Err(unsupported(&format!("{word}=VALUE")));
     }
+    if is_pair(rest) && split_serial(&format!("{rest} {word}")).is_some() {
+        return Err(format!("the client and the number come last: type {rest} {word}"));
+    }
     if let Some(verb) = misspelled_verb(word, words.len() > 1 || is_pair(rest)) {
         return Err(format!(
             "did you mean {verb} {rest}? To write a key named {word}, type {write}"
@@ -355,5 +402,5 @@ fn misspelled_verb(word: &str, has_value: bool) -> Option<&'static str> {
 }
 
 fn unsupported(instead: &str) -> String {
-    format!("the store has only set, get and delete: type {instead}")
+    format!("the store has only set, get, delete and incr: type {instead}")
 }

@@ -322,6 +322,15 @@ impl Theme {
         }
     }
 
+    /// Like [`Self::alarm`], for a rule that is off, or a violation that has done no harm so far.
+    pub(crate) fn risk(&self) -> Style {
+        match self.palette {
+            Palette::Never => PLAIN.add_modifier(Modifier::REVERSED),
+            Palette::Sixteen => Style::new().fg(Color::Black).bg(Color::LightYellow),
+            _ => filled(214, 16).add_modifier(Modifier::BOLD),
+        }
+    }
+
     /// For entries, messages, and a current leader.
     pub fn solid(&self, term: Term) -> Style {
         match self.palette {

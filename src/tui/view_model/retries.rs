@@ -1,10 +1,12 @@
-//! Retried commands: the entries that servers have skipped, and the command that is worth retrying.
+//! Lost answers and retries: the answers that can be dropped, the command that is worth retrying, and the entries that
+//! servers have skipped.
 
 use super::View;
 use crate::raft::log::Entry;
 use crate::session::RequestRecord;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::retries::session_of_write;
+use crate::tui::state::Pane;
 
 /// A retry is still offered after this many newer requests. It takes one to see what a second execution undoes.
 const NEWER_REQUESTS_MAX: u64 = 1;
@@ -17,6 +19,23 @@ impl<'a> View<'a> {
         session_of_write(node, entry).is_some_and(|(_, session)| {
             session.by < entry.index || (checker.has_guarantees() && checker.is_retry(entry.index))
         })
+    }
+
+    /// The requests whose answers have just been sent, or lost. They end the list of messages.
+    pub(crate) fn answers_in_flight(&self) -> impl Iterator<Item = &'a RequestRecord> + use<'a> {
+        let (cluster, is_shown) =
+            (self.cluster, self.shows().answered_requests && !self.is_replay());
+        self.simulation
+            .requests()
+            .iter()
+            .filter(move |it| is_shown && it.has_answer_in_flight(cluster))
+    }
+
+    /// The request whose answer is under the cursor of the Messages pane, if that has the focus.
+    pub(crate) fn focused_answer(&self) -> Option<&'a RequestRecord> {
+        let cursor = self.ui.pane_cursor(Pane::Messages, self.message_count());
+        let answer = self.answers_in_flight().nth(cursor.checked_sub(self.first_answer_row())?);
+        answer.filter(|_| self.ui.selection.focused_pane() == Pane::Messages)
     }
 
     /// The command whose retry is offered. A play's pages say for themselves what to do.

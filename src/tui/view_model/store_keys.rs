@@ -183,7 +183,11 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
         let entry = node.log().entry(Index(previous_index + 1))?;
         let Payload::Command(bytes) = entry.payload else { return None };
         match decode_command(bytes) {
-            Ok(Command::Set { key, .. }) if node.store().get(key).is_some() => Some(key),
+            Ok(Command::Set { key, .. } | Command::Increment { key, .. })
+                if node.store().get(key).is_some() =>
+            {
+                Some(key)
+            }
             _ => None,
         }
     })

@@ -377,8 +377,12 @@ impl<'a> View<'a> {
         self.ui.causes.walk_event()
     }
 
-    /// The number of messages in flight, plus those that the last action lost.
+    /// The number of messages in flight, plus those that the last action lost, plus the answers to clients.
     pub(crate) fn message_count(&self) -> usize {
+        self.first_answer_row() + self.answers_in_flight().count()
+    }
+
+    pub(crate) fn first_answer_row(&self) -> usize {
         self.cluster.flight_count() + self.simulation.feed().lost().len()
     }
 

@@ -1,7 +1,7 @@
 //! Snapshot files: their format, invalid files, and how they combine with the write-ahead log.
 
 use crate::raft::bytes::position;
-use granary::command::{Command, Serial};
+use granary::command::{Command, Serial, SumError};
 use granary::ids::{Index, NodeSet, Term};
 use granary::log::codec::{DecodeKind, Writer};
 use granary::log::wal::{
@@ -35,6 +35,24 @@ fn a_snapshot_is_read_back_from_its_file() {
         let whole_frames = [65, 100].contains(&cut);
         assert_eq!(Snapshot::read(&bytes[..cut]).is_ok(), whole_frames, "cut at {cut}");
     }
+}
+
+#[test]
+fn a_snapshot_keeps_each_saved_answer() {
+    let mut store = Store::default();
+    store.apply(Index(1), &Command::Set { key: b"word", value: b"tea" });
+    let increments = [(&b"n"[..], -7), (b"word", 1), (b"n", i64::MIN)];
+    for (client, (key, by)) in (2..).zip(increments) {
+        store.apply_in_session(
+            Serial { client, number: 9 },
+            Index(client),
+            &Command::Increment { key, by },
+        );
+    }
+    let members = Members::new(NodeSet::first(3), NodeSet::EMPTY);
+    let read = Snapshot::read(&Snapshot::new(position(4, 1), members, store).bytes()).unwrap();
+    let sums = [Ok(-7), Err(SumError::NotAnInteger), Err(SumError::Overflow)];
+    assert_eq!([2, 3, 4].map(|client| read.store.saved_sum(client)), sums.map(Some));
 }
 
 #[test]

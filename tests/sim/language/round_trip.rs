@@ -157,7 +157,7 @@ fn request(choices: &mut Choices<'_>) -> Action {
         let (key, value) = (text(choices), text(choices));
         Request::Set { key, value }
     };
-    let request = match choices.below(8) {
+    let request = match choices.below(9) {
         0 => Request::Set { key, value: text(choices) },
         1 => Request::Set { key, value: Arc::from(&b""[..]) },
         2 => Request::Delete { key },
@@ -168,6 +168,7 @@ fn request(choices: &mut Choices<'_>) -> Action {
             Request::Numbered { serial, what: Arc::new(Request::Delete { key }) }
         }
         6 => Request::Together(choices.several(2..=4, set).into()),
+        7 => Request::Increment { key, by: choices.one_of(&[i64::MIN, -1, 0, 7, i64::MAX]) },
         _ => {
             let kinds =
                 [ChangeKind::Learner, ChangeKind::Promote, ChangeKind::Add, ChangeKind::Remove];

@@ -7,7 +7,7 @@ use super::replication::matched_append;
 use super::state::{Asked, Role, Server, Verdict};
 use super::{joint, majority, reads, snapshots};
 use granary::cluster::event::{Outcome, Refusal, Retry, UnknownReason};
-use granary::command::Command;
+use granary::command::{Command, SumError};
 use granary::ids::{Index, NodeSet};
 use granary::log::wire;
 use granary::node::event::{CommitCause, CommitHold};
@@ -139,23 +139,39 @@ pub fn apply(s: &mut Server, first: u64, last: u64) -> Verdict {
 pub fn execute_anew(s: &mut Server) {
     s.store.clear();
     s.done.clear();
+    s.sums.clear();
     let retries = std::mem::take(&mut s.duties.retries);
+    let failed_increments = std::mem::take(&mut s.duties.failed_increments);
     for (index, entry) in (1..).zip(s.memory.first(s.applied).to_vec()) {
         execute(s, index, &entry.payload);
     }
     s.duties.retries = retries;
+    s.duties.failed_increments = failed_increments;
 }
 
 /// Applies an entry, and returns the client's answer. A numbered command runs only once, but a repeated read is evaluated
 /// again (§8, diss. 6.3).
 pub fn execute(s: &mut Server, index: u64, payload: &[u8]) -> Outcome {
+    let outcome = execute_once(s, index, payload);
+    if let Outcome::Sum { sum: Err(why), done_by: None } = outcome {
+        s.duties.failed_increments.insert(index, why);
+    }
+    outcome
+}
+
+fn execute_once(s: &mut Server, index: u64, payload: &[u8]) -> Outcome {
     let Some(serial) = wire::serial_of(payload) else {
         return execute_command(&mut s.store, payload);
     };
     let before = s.done.get(&serial.client).copied();
     let Some((number, by)) = before.filter(|(number, _)| serial.number <= *number) else {
         s.done.insert(serial.client, (serial.number, index));
-        return execute_command(&mut s.store, payload);
+        let outcome = execute_command(&mut s.store, payload);
+        match outcome {
+            Outcome::Sum { sum, .. } => s.sums.insert(serial.client, sum),
+            _ => s.sums.remove(&serial.client),
+        };
+        return outcome;
     };
     let (done_by, index) = (Index(by), Index(index));
     s.duties.retries.push(Retry { serial, index, done_by, again: false });
@@ -163,6 +179,8 @@ pub fn execute(s: &mut Server, index: u64, payload: &[u8]) -> Outcome {
         Outcome::Refused(Refusal::Outdated(number))
     } else if matches!(wire::decode_command(payload), Ok(Command::Get { .. })) {
         execute_command(&mut s.store, payload)
+    } else if let Some(sum) = s.sums.get(&serial.client) {
+        Outcome::Sum { sum: *sum, done_by: Some(done_by) }
     } else {
         Outcome::Repeated(done_by)
     }
@@ -181,6 +199,18 @@ fn execute_command(store: &mut BTreeMap<Vec<u8>, Vec<u8>>, payload: &[u8]) -> Ou
         Ok(Command::Get { key }) => {
             store.get(key).map_or(Outcome::Absent, |value| Outcome::Value(value.as_slice().into()))
         }
+        Ok(Command::Increment { key, by }) => {
+            let text = store.get(key).map_or("0".into(), |value| String::from_utf8_lossy(value));
+            let sum = match text.parse::<i64>() {
+                Ok(old) => {
+                    i64::try_from(i128::from(old) + i128::from(by)).or(Err(SumError::Overflow))
+                }
+                Err(_) => Err(SumError::NotAnInteger),
+            };
+            store.extend(sum.map(|sum| (key.to_vec(), sum.to_string().into_bytes())));
+            Outcome::Sum { sum, done_by: None }
+        }
+        Ok(other) => panic!("the second Raft does not know {other:?}"),
         Err(_) => Outcome::Ok,
     }
 }

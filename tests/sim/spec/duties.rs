@@ -15,6 +15,8 @@ pub fn are_done(spec: &mut Spec) -> Verdict {
             s.id,
             s.duties.answers
         );
+        let failed = &s.duties.failed_increments;
+        demand!(failed.is_empty(), "s{} says nothing of {failed:?}", s.id);
         demand!(s.duties.retries.is_empty(), "s{} says nothing of {:?}", s.id, s.duties.retries);
         demand!(s.reads.proved.is_empty(), "s{} does not answer {:?}", s.id, s.reads.proved);
         if s.up {

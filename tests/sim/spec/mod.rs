@@ -21,6 +21,7 @@ mod claims;
 mod clocks;
 mod commit;
 mod compare;
+mod counters;
 mod disk;
 mod duties;
 mod elections;
@@ -71,13 +72,16 @@ const NEVER: &[&str] =
 #[test]
 fn every_event_of_random_runs_is_accepted() {
     let kinds = accepted_runs(Rules::ALL, Changes::OneServer);
-    assert_every_kind_but(&[NEVER, features::EVENTS].concat(), kinds);
+    assert_every_kind_but(&[NEVER, counters::EVENTS, features::EVENTS].concat(), kinds);
 }
 
 #[test]
 fn every_event_of_random_runs_without_pipelining_is_accepted() {
     let kinds = accepted_runs(Setup::paper().rules, Changes::OneServer);
-    assert_every_kind_but(&[NEVER, features::EVENTS, &["window-full"]].concat(), kinds);
+    assert_every_kind_but(
+        &[NEVER, counters::EVENTS, features::EVENTS, &["window-full"]].concat(),
+        kinds,
+    );
 }
 
 #[test]

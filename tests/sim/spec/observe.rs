@@ -45,6 +45,7 @@ impl Spec {
                 }
                 // These entries were applied before the run, so no event reports them.
                 s.duties.retries.clear();
+                s.duties.failed_increments.clear();
             }
             s.read_members(false);
             let seen = view.node(NodeId(*id)).expect("it is a member");
@@ -194,7 +195,14 @@ impl Spec {
             | Fact::Losing(_)
             | Fact::Keeping(_)
             | Fact::LoadSet { .. }
+            | Fact::Resent { .. }
             | Fact::RuleSet { .. } => {}
+            Fact::LosingAnswer { request } => {
+                demand!(self.requests.contains_key(&request.0), "{request} does not wait");
+            }
+            Fact::AnswerLost { request } => {
+                demand!(!self.requests.contains_key(&request.0), "{request} has no answer yet");
+            }
             Fact::LatencySet { links, ticks } => network::set_latency(self, links, *ticks),
             Fact::Set(Setting::Delay(shortest, longest)) => self.delay = (*shortest, *longest),
             Fact::Set(setting) => {
@@ -549,6 +557,10 @@ fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> 
             };
             s.duties.retries.remove(at);
         }
+        Fact::IncrementFailed { index, why } => {
+            let known = s.duties.failed_increments.remove(&index.0);
+            demand!(known == Some(*why), "s{} says that #{index} has failed: {why}", s.id);
+        }
         Fact::TimeoutSet { ticks } => {
             s.forced_timeout = *ticks;
             s.timer_earned |= s.up && s.role != Role::Leader && ticks.is_some();
@@ -577,6 +589,9 @@ fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> 
         | Fact::LatencySet { .. }
         | Fact::Set(_)
         | Fact::LoadSet { .. }
+        | Fact::Resent { .. }
+        | Fact::LosingAnswer { .. }
+        | Fact::AnswerLost { .. }
         | Fact::RuleSet { .. } => return Err(format!("{fact:?} is about no process")),
         other => panic!("the second Raft does not know {other:?}"),
     }

@@ -97,6 +97,7 @@ pub fn is_what_entries_make(snapshot: &Snapshot, entries: &[Entry]) -> Verdict {
         snapshot.last.index.0 == s.applied
             && named.is_none_or(|members| members == snapshot.members)
             && store.eq(known)
+            && s.done.keys().all(|it| snapshot.store.saved_sum(*it) == s.sums.get(it).copied())
             && sessions.eq(s.done.iter().map(|(client, done)| (*client, *done))),
         "a snapshot up to {:?} holds something else than its entries make",
         snapshot.last

@@ -8,6 +8,7 @@ use super::majority;
 use super::sending::Occasion;
 use granary::cluster::action::Request;
 use granary::cluster::event::{ArmedCrash, Outcome, Retry};
+use granary::command::{Sum, SumError};
 use granary::ids::NodeSet;
 use granary::node::settings::NodeSettings;
 use std::collections::{BTreeMap, BTreeSet};
@@ -296,6 +297,8 @@ pub struct Duties {
     pub answers: BTreeMap<u64, Outcome>,
     /// Repeated commands that must be reported.
     pub retries: Vec<Retry>,
+    /// Increments that changed nothing and must be reported, by index.
+    pub failed_increments: BTreeMap<u64, SumError>,
 }
 
 /// An election timer as it was seen after a step: ticks left, ticks drawn.
@@ -348,6 +351,8 @@ pub struct Server {
     pub store: BTreeMap<Vec<u8>, Vec<u8>>,
     /// For each client session, the last command number applied, and the index of its entry.
     pub done: BTreeMap<u64, (u64, u64)>,
+    /// The result of that command, for each client whose last one was an increment.
+    pub sums: BTreeMap<u64, Sum>,
     pub reads: Reads,
     pub follower_reads: BTreeMap<u64, FollowerRead>,
     pub disk: Disk,

@@ -640,8 +640,12 @@ fn what_the_answers_predict_happens() {
             "cut s1 s2; until s1 role=follower; expect s1 term>=2",
         ),
         (
-            "it does a repeated read again",
+            "A repeated read is done again",
             "submit x=1; submit get x from c1 1; submit x=2; settle; submit get x from c1 1 as r; settle; expect r = \"2\"",
+        ),
+        (
+            "gives a repeated write its first answer",
+            "submit bal+=10 c1:1; drop answer; settle; retry as r; settle; expect r = \"10\"",
         ),
         (
             "commits wait until a majority of the new voters has caught up",

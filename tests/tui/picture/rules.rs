@@ -251,6 +251,24 @@ fn a_violation_keeps_its_place_in_the_narrowest_top_line() {
 }
 
 #[test]
+fn a_risk_is_amber_and_gives_way_to_the_worst_violation() {
+    let notice = |window: &mut TestWindow| {
+        let labels = sketch(window, (120, 30)).status.labels;
+        labels
+            .into_iter()
+            .find(|it| it.text.contains("VIOLATED"))
+            .map(|it| (it.text.trim().to_owned(), it.ink))
+    };
+    let mut window = after(3, &["break majority; isolate s1; elect s1"]);
+    assert_eq!(
+        notice(&mut window),
+        Some(("VIOLATED elected-by-quorum: a risk".to_owned(), Ink::Risk))
+    );
+    window.sees("only a risk").keys("Esc").line("elect s2");
+    assert_eq!(notice(&mut window), Some(("VIOLATED election-safety".to_owned(), Ink::Alarm)));
+}
+
+#[test]
 fn a_link_between_followers_has_its_fault_on_the_ring_and_in_the_top_line() {
     let mut window = after(5, &[WRITTEN, "cut s1 s4"]);
     let sketch = sketch(&mut window, (120, 40));

@@ -85,8 +85,8 @@ fn a_line_may_have_several_commands_or_a_session() {
 
 #[test]
 fn other_commands_are_refused_with_what_to_type() {
-    for line in ["incr x", "EXISTS x", "keys *", "x++", "x+=1", "x += 1", "x==5"] {
-        assert_refused("c", &[(line, "the store has only set, get and delete")]);
+    for line in ["append x 1", "EXISTS x", "keys *", "x++", "x*=2", "x *= 2", "x==5"] {
+        assert_refused("c", &[(line, "the store has only set, get, delete and incr")]);
     }
     assert_refused(
         "c",
@@ -114,7 +114,7 @@ fn the_preview_names_the_server_and_the_command() {
     window
         .keys("c")
         .sees("there is no leader")
-        .sees("set KEY VALUE, get KEY or delete KEY")
+        .sees("KEY=VALUE, KEY+=N, get KEY or delete KEY")
         .keys("Esc");
     window.line("elect s2; settle").type_at("c", "city=New York");
     window
@@ -295,7 +295,7 @@ fn a_second_command_is_never_stored_as_part_of_a_value() {
     for line in [
         "x = 1 y = 2",
         "set a 1, set b 2",
-        "x=1; incr x",
+        "x=1; exists x",
         "x=1; s2 y=2",
         "name=Bob age=3 city=New York",
         "a=1 b=2 c1:2",

@@ -352,7 +352,7 @@ fn the_examples_in_a_refusal_are_possible_at_that_moment() {
     let offers = verbs.flat_map(|verb| follow_advice("flush", &format!("{} ? ?", verb.word), lead));
     assert!(offers.count() > 20);
     assert!(follow_advice("flush", "drop ? ?", lead).is_empty());
-    assert_eq!(follow_advice("heartbeat s1", "drop ? ?", lead), ["drop s1->* all"]);
+    assert_eq!(follow_advice("heartbeat s1", "drop ? ?", lead), ["drop s1->s2"]);
 }
 
 #[test]

@@ -21,7 +21,7 @@ records! {
     struct RemarkLine<'a> { line: u64, text: &'a str }
 
     "request", "With --requests: a client's request and its answer. `asked` and `answered` are ticks, `index` and `term` \
-        those of its entry; the answer is ok, value, none, refused, unknown or pending.",
+        those of its entry; the answer is ok, value, none, error, refused, unknown, lost or pending.",
     struct RequestLine {
         request: u64, node: Option<NodeId>, asked: Tick, answered: Option<Tick>, index: Option<Index>, term: Option<Term>,
         answer: String, found: Option<String>, verb: &'static str,

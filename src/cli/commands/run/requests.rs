@@ -50,6 +50,7 @@ fn row(record: &RequestRecord) -> [String; 7] {
 
 fn answer_text(record: &RequestRecord) -> String {
     match &record.outcome {
+        _ if record.is_answer_lost => "lost".to_owned(),
         // `none` would say that a key is missing.
         Some((Outcome::Seen { .. }, _)) if record.what.reads_whole_store() => "ok".to_owned(),
         outcome => outcome_text(outcome.as_ref().map(|(outcome, _)| outcome)),
@@ -57,11 +58,8 @@ fn answer_text(record: &RequestRecord) -> String {
 }
 
 pub fn request_object(record: &RequestRecord) -> RequestLine {
-    let outcome = record.outcome.as_ref().map(|(outcome, _)| outcome);
-    let value = match outcome {
-        Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => Some(&value[..]),
-        _ => None,
-    };
+    let value = record.received().and_then(Outcome::value);
+    let value = value.as_deref();
     let (verb, mut command) = describe_request(&record.what);
     command.extend(value.and_then(hex_unless_text).map(|hex| ("found_hex", hex.into())));
     RequestLine {

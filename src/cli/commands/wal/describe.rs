@@ -81,7 +81,7 @@ pub fn snapshot_summary(snapshot: &Snapshot) -> String {
     }
     let mut summary = format!("{}:", count(key_count as u64, "key", "keys"));
     for (key, entry) in snapshot.store.iter().take(KEYS_MAX) {
-        let _ = write!(summary, " {}={}", short(key), short(&entry.value));
+        let _ = write!(summary, " {}", Command::Set { key, value: &entry.value }.operands(short));
     }
     if key_count > KEYS_MAX {
         summary.push_str(" ..");
@@ -139,6 +139,8 @@ pub fn describe_command(command: &Command<'_>, fields: &mut Pairs) -> (&'static 
     if let Command::Set { value, .. } = command {
         fields.push(("value", for_json(value).into()));
         fields.extend(hex_unless_text(value).map(|hex| ("value_hex", hex.into())));
+    } else if let Command::Increment { by, .. } = command {
+        fields.push(("amount", (*by).into()));
     }
     (command.word(), format!(", {}", command.operands(short)))
 }

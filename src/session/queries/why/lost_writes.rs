@@ -9,6 +9,7 @@ use crate::raft::log::wire::decode_command;
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::entries;
+use crate::raft::text::exact;
 use crate::raft::transport::{InFlight, Message};
 use crate::session::parts::facts::facts_of;
 use crate::session::parts::feed::Feed;
@@ -135,6 +136,7 @@ impl WriteHistory<'_> {
     pub(crate) fn last_write(&self, write: &str) -> Option<RequestId> {
         let is_that_write = |request: &Request| match request.as_command() {
             Some(Command::Set { key, value }) => [key, value].join(&b'=') == write.as_bytes(),
+            Some(command @ Command::Increment { .. }) => command.operands(exact) == write,
             _ => false,
         };
         let record = self.run().requests().iter().rfind(|record| is_that_write(&record.what))?;
@@ -209,7 +211,7 @@ impl WriteHistory<'_> {
         let request = self.run().requests().iter().rfind(|record| record.entry == Some(position));
         // Check the actual answer: with a rule off at the time, the client may have been told "ok".
         let was_never_acknowledged =
-            request.is_some_and(|record| !matches!(record.outcome, Some((Outcome::Ok, _))));
+            request.is_some_and(|record| !record.received().is_some_and(Outcome::confirms_write));
         let client = if was_never_acknowledged { "; its client was never told ok" } else { "" };
         Some(format!("{node} deletes it as soon as it gets the leader's entries{client}"))
     }
@@ -265,12 +267,13 @@ impl WriteHistory<'_> {
         let mut newest_first = self.feed.newest_first();
         let answer = newest_first.find_map(|event| match &event.fact {
             Fact::Answered { request: answered, outcome } if *answered == request => {
-                Some((outcome, event.tick))
+                Some(Some((outcome, event.tick)))
             }
+            Fact::AnswerLost { request: answered } if *answered == request => Some(None),
             _ => None,
         });
         match answer {
-            Some((Outcome::Ok | Outcome::Repeated(_), tick)) => {
+            Some(Some((outcome, tick))) if outcome.confirms_write() => {
                 ClientState::Acknowledged(request, tick)
             }
             None if self.feed.dropped_count() > 0 => ClientState::Unknown,

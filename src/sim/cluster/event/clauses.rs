@@ -4,7 +4,7 @@ use super::{
     ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, MessageFilter, Outcome, Refusal, Request, Retry,
     Setting, TransferFailure, UnknownReason,
 };
-use crate::raft::command::{Command, Serial};
+use crate::raft::command::{Serial, Sum, key_text};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::event::words::{
     Actor, Sentence, Wording, count, lease_clause, nodes, read_proof_clause, sentence,
@@ -58,16 +58,19 @@ pub fn request(request: &Request, escape: fn(&[u8]) -> String) -> String {
 
 pub(crate) fn request_with(request: &Request, escape: &dyn Fn(&[u8]) -> String) -> String {
     match request {
-        Request::Set { key, value } => Command::Set { key, value }.in_words(escape),
-        Request::Delete { key } => Command::Delete { key }.in_words(escape),
-        Request::Get { key } => Command::Get { key }.in_words(escape),
+        Request::Set { .. }
+        | Request::Delete { .. }
+        | Request::Get { .. }
+        | Request::Increment { .. } => {
+            request.as_command().map(|command| command.in_words(escape)).unwrap_or_default()
+        }
         Request::Transfer { to } => format!("transfer to {to}"),
         Request::Numbered { serial: Serial { client, number }, what: inner } => {
             format!("{} from c{client} {number}", request_with(inner, escape))
         }
         Request::Read { .. } if request.reads_whole_store() => "read the whole store".to_owned(),
-        Request::Read { key } => format!("read {}", escape(key)),
-        Request::Peek { key } => format!("peek {}", escape(key)),
+        Request::Read { key } => format!("read {}", key_text(escape(key))),
+        Request::Peek { key } => format!("peek {}", key_text(escape(key))),
         Request::Members(MemberChange { what: kind, node }) => {
             format!("{} {node}", <&str>::from(kind))
         }
@@ -90,7 +93,11 @@ pub(crate) fn asked_to_with(request: &Request, escape: &dyn Fn(&[u8]) -> String)
         Request::Numbered { serial: Serial { client, number }, what: inner } => {
             format!("{}, as command {number} of c{client}", asked_to_with(inner, escape))
         }
-        Request::Delete { key } => format!("delete {}", escape(key)),
+        Request::Delete { key } => format!("delete {}", key_text(escape(key))),
+        Request::Increment { key, by } if *by < 0 => {
+            format!("subtract {} from {}", by.unsigned_abs(), key_text(escape(key)))
+        }
+        Request::Increment { key, by } => format!("add {by} to {}", key_text(escape(key))),
         Request::Members(change) => member_change(*change),
         Request::Voters(voters) => format!("change the voters to {}", voters.listed()),
         _ => request_with(request, escape),
@@ -125,7 +132,7 @@ pub(crate) fn answered_with(
     let answers_with = |answer: &str, because: &str| {
         match outcome {
             // The result of a read belongs in the brief form too.
-            Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. } => {
+            Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. } | Outcome::Sum { .. } => {
                 sentence(format!("answers {id} with {answer}"), because)
             }
             _ => sentence(format!("answers {id}"), because).and(&format!("with {answer}")),
@@ -173,6 +180,10 @@ pub(crate) fn answered_with(
             "ok",
             &format!("#{index} had already carried it out, so it was not applied again"),
         ),
+        Outcome::Sum { sum, done_by } => {
+            let answer = sum.map_or_else(|_| "an error".to_owned(), |sum| sum.to_string());
+            answers_with(&answer, &sum_reason(*sum, *done_by))
+        }
         Outcome::Transferred(leader) => {
             answers_with("ok", &format!("it has heard that {leader} is the leader"))
         }
@@ -197,6 +208,27 @@ pub(crate) fn answered_with(
             }
         }
     }
+}
+
+fn sum_reason(sum: Sum, done_by: Option<Index>) -> String {
+    match (sum, done_by) {
+        (_, Some(index)) => format!("the client's session has saved that answer from #{index}"),
+        (Ok(_), None) => "its entry is committed and applied".to_owned(),
+        (Err(error), None) => error.to_string(),
+    }
+}
+
+/// `name` names the earlier request, as in [`answered`].
+pub(crate) fn resent(name: &str) -> String {
+    format!("the client sends {name} again")
+}
+
+pub(crate) fn losing_answer(name: &str) -> String {
+    format!("any answer to {name} will be lost")
+}
+
+pub(crate) fn answer_lost(name: &str) -> String {
+    format!("the answer to {name} is lost")
 }
 
 fn proof_clause(ReadProof { round, answered, basis }: ReadProof) -> String {

@@ -10,6 +10,7 @@ use super::{
     ArmedCrash, Cause, CrashKind, Cut, Damage, Heal, Loss, MessageFilter, MessageSummary, Outcome,
     Refusal, Request, RequestId, Retry, Setting, clauses,
 };
+use crate::raft::command::SumError;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::words::{Sentence, Wording, count, nodes, sentence};
@@ -204,6 +205,26 @@ pub enum Fact {
         /// The ticks that are added to each new message; 0 if the latency ends.
         ticks: u64,
     },
+    /// An increment changed nothing.
+    IncrementFailed {
+        index: Index,
+        #[serde(skip)]
+        why: SumError,
+    },
+    /// A client sends an earlier request again.
+    Resent {
+        /// The new request, which follows.
+        request: RequestId,
+        #[serde(rename = "retry_of")]
+        of: RequestId,
+        /// The entry of the earlier request, if it has one by now.
+        #[serde(skip)]
+        entry: Option<LogPosition>,
+    },
+    /// The answer to a waiting request will be lost.
+    LosingAnswer { request: RequestId },
+    /// A client never gets the answer that a server has just sent.
+    AnswerLost { request: RequestId },
 }
 
 impl FactKind {
@@ -229,6 +250,7 @@ impl Fact {
             Self::Sent { brief: summary, .. } => summary.kind().word(),
             Self::Delivered { kind, .. } => kind.word(),
             Self::Lost { why, .. } => why.into(),
+            Self::IncrementFailed { why, .. } => why.into(),
             Self::RuleSet { in_force: true, .. } => "mend",
             Self::RuleSet { in_force: false, .. } => "break",
             Self::Answered { outcome, .. } => outcome.into(),
@@ -250,9 +272,9 @@ impl Fact {
             | Self::Delivered { number, .. }
             | Self::Lost { number, .. }
             | Self::Delayed { number, .. } => (Some(number), None),
-            Self::Rotted { index, .. } | Self::Durable { through: index, .. } => {
-                (None, Some(index))
-            }
+            Self::Rotted { index, .. }
+            | Self::IncrementFailed { index, .. }
+            | Self::Durable { through: index, .. } => (None, Some(index)),
             Self::Written { .. }
             | Self::Asked { .. }
             | Self::Answered { .. }
@@ -280,6 +302,9 @@ impl Fact {
             | Self::LoadSet { .. }
             | Self::RuleSet { .. }
             | Self::Repeated(_)
+            | Self::Resent { .. }
+            | Self::LosingAnswer { .. }
+            | Self::AnswerLost { .. }
             | Self::ServerStarted => (None, None),
         }
     }
@@ -291,10 +316,13 @@ impl Fact {
             Self::Durable { .. } => RuleName::OwnDiskCountsLikeAny,
             Self::Restarted { .. } => RuleName::LogSurvivesCrash,
             Self::RuleSet { rule, .. } => *rule,
-            Self::Repeated(_) | Self::Answered { outcome: Outcome::Repeated(_), .. } => {
+            Self::Repeated(_) => RuleName::RetryAppliesOnce,
+            Self::Answered { outcome, .. } if outcome.done_by().is_some() => {
                 RuleName::RetryAppliesOnce
             }
-            Self::Answered { outcome: Outcome::Ok, .. } => RuleName::AnswerWhenCommitted,
+            Self::Answered { outcome: Outcome::Ok | Outcome::Sum { .. }, .. } => {
+                RuleName::AnswerWhenCommitted
+            }
             Self::Answered { outcome: Outcome::Value(_) | Outcome::Absent, .. } => {
                 RuleName::ReadsAreCurrent
             }
@@ -438,6 +466,18 @@ impl Fact {
                 sentence("the client of `load` stops writing", by_cause())
             }
             Self::Repeated(retry) => clauses::repeated(retry, wording),
+            Self::IncrementFailed { index, why } => sentence(
+                format!("add{} nothing for {}", wording.s, wording.entries(index, index)),
+                why.to_string(),
+            ),
+            Self::Resent { of, .. } => sentence(clauses::resent(&of.to_string()), by_cause()),
+            Self::LosingAnswer { request } => {
+                sentence(clauses::losing_answer(&request.to_string()), by_cause())
+            }
+            Self::AnswerLost { request } => sentence(
+                clauses::answer_lost(&request.to_string()),
+                "it was dropped, so the client does not know what became of its request",
+            ),
             Self::ServerStarted => {
                 sentence("starts as a new server", by_cause()).and("with an empty disk")
             }

@@ -43,6 +43,8 @@ impl Fact {
             Self::Copied { .. }
             | Self::TimeoutSet { .. }
             | Self::CrashArmed(_)
+            | Self::Resent { .. }
+            | Self::LosingAnswer { .. }
             | Self::Set(_)
             | Self::LoadSet { .. } => return ReasonForm::Cause,
             Self::Sent { term, .. } => format!("the message carries term {term}").into(),

@@ -54,6 +54,9 @@ impl ToFields for Request {
             }
             Self::Delete { key } => verb_and_key("del", key),
             Self::Get { key } => verb_and_key("get", key),
+            Self::Increment { key, by } => {
+                [verb_and_key("incr", key), vec![("amount", (*by).into())]].concat()
+            }
             Self::Read { key } => verb_and_key("read", key),
             Self::Peek { key } => verb_and_key("peek", key),
             Self::Transfer { to } => vec![("verb", "transfer".into()), ("to", json!(to))],
@@ -105,6 +108,16 @@ impl ToFields for Outcome {
             Self::Value(value) => value_fields(value),
             Self::Refused(refusal) => refusal.to_fields(),
             Self::Repeated(index) => vec![("done_by", index.0.into())],
+            Self::Sum { sum, done_by } => {
+                let result = match sum {
+                    Ok(sum) => ("value", sum.to_string().into()),
+                    Err(error) => ("why", <&str>::from(error).into()),
+                };
+                [result]
+                    .into_iter()
+                    .chain(done_by.map(|index| ("done_by", index.0.into())))
+                    .collect()
+            }
             Self::Transferred(leader) => vec![("leader", json!(leader))],
             Self::Seen { value, applied, proof } => {
                 let mut fields = Vec::new();

@@ -240,6 +240,10 @@ fn explain_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut A
         let sentence = explanation.sentence();
         let reason = explanation.because;
         answer.add_reason(format!("at tick {}: {sentence}: {reason}", event.tick));
+        let is_loss = |it: &ClusterEvent| it.fact == Fact::AnswerLost { request };
+        if cx.history.last_of(&is_loss).is_some() {
+            answer.add_reason("the client never got that answer".to_owned());
+        }
     }
     let waits_for_transfer = matches!(
         event.fact,

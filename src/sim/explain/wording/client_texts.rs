@@ -194,6 +194,5 @@ pub(crate) fn in_request(request: &Request) -> impl Iterator<Item = &[u8]> {
 }
 
 fn operands(command: Command<'_>) -> impl Iterator<Item = &[u8]> {
-    let value = if let Command::Set { value, .. } = command { Some(value) } else { None };
-    value.into_iter().chain([command.key()])
+    command.value().into_iter().chain([command.key()])
 }

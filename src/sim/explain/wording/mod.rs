@@ -34,7 +34,8 @@ use crate::raft::state::SessionEntry;
 use crate::raft::text::join_with;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::clauses::{
-    answered_with, asked_to_with, known_leader, since, what_ended_wait,
+    answer_lost, answered_with, asked_to_with, known_leader, losing_answer, resent, since,
+    what_ended_wait,
 };
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, Retry, UnknownReason};
@@ -205,6 +206,9 @@ fn main_clause(
             let asks = if event.node.is_some() { "is asked" } else { "a client asks" };
             format!("{asks} to {}", asked_to_with(request, &display))
         }),
+        Fact::Resent { of, .. } => Some(resent(&names::request_name(run, of))),
+        Fact::LosingAnswer { request } => Some(losing_answer(&names::request_name(run, request))),
+        Fact::AnswerLost { request } => Some(answer_lost(&names::request_name(run, request))),
         Fact::Delayed { due, .. } => {
             run.message_name(event).map(|name| format!("{name} is delayed until tick {due}"))
         }
@@ -299,7 +303,7 @@ fn reason_in(
             format!("only a leader answers reads while followerreads is off, and {known}")
         }
         Fact::Repeated(Retry { done_by, .. }) if is_repeated_read(event, run) => {
-            format!("#{done_by} had the same serial number, but results are not kept")
+            format!("#{done_by} had the same serial number, but a read's result is not kept")
         }
         Fact::Asked { request, .. } if run.request(request).is_some() => {
             format!("a client sent this request ({request})")

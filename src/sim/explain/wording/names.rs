@@ -1,7 +1,7 @@
 //! Names requests, messages and entries by their contents. Clients' keys and values are escaped and clipped.
 
 use super::Circumstances;
-use crate::raft::command::Command;
+use crate::raft::command::{Command, key_text};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
@@ -156,15 +156,17 @@ pub(crate) fn request_name(run: &dyn Circumstances, id: RequestId) -> String {
 
 pub(crate) fn request_as_noun(request: &Request, display: &dyn Fn(&[u8]) -> String) -> String {
     match request {
-        Request::Set { key, value } => format!("{}={}", display(key), display(value)),
+        Request::Set { .. } | Request::Increment { .. } => {
+            request.as_command().map(|command| command.operands(display)).unwrap_or_default()
+        }
         Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
         Request::Read { .. } if request.reads_whole_store() => {
             "the read of the whole store".to_owned()
         }
         Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
-            format!("the read of {}", display(key))
+            format!("the read of {}", key_text(display(key)))
         }
-        Request::Delete { key } => format!("the deletion of {}", display(key)),
+        Request::Delete { key } => format!("the deletion of {}", key_text(display(key))),
         Request::Transfer { to } => format!("the transfer to {to}"),
         Request::Members(MemberChange { what: kind, node }) => match kind {
             ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),

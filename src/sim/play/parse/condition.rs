@@ -52,7 +52,7 @@ pub const CONDITIONS: &[ConditionRow] = &[
     row("message", &["message LINK [KIND] FIELD OP VALUE"], "The first message of this kind says this.",
         "elect s1; expect message s1->s2 vote term=1", read_message),
     row("event", &["event KIND [s1] [WORD]", "event repeated [s1] c1:2"],
-        "This has happened since the last `expect event`. With `c1:2`: client 1 was told that its command 2 is already done.",
+        "This has happened since the last `expect event`. With `c1:2`: a server has answered that command 2 of client 1 is already done.",
         "elect s1; expect event campaign s1", read_event),
     row("safe", &["safe"], "No invariant has been violated so far.",
         "elect s1; settle; expect safe", |_| Ok(Condition::Safe)),

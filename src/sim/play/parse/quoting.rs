@@ -46,6 +46,15 @@ fn quoted_write(statement: &str) -> Option<String> {
         return None;
     }
     let value = value.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\'')).unwrap_or(value);
+    if let Some(counter) = key.strip_suffix(['+', '-']).filter(|_| value.parse::<i64>().is_ok()) {
+        let sign = &key[counter.len()..];
+        let increment = format!(
+            "{}{sign}={}",
+            value_text(counter.trim_end().as_bytes()),
+            value_text(value.as_bytes())
+        );
+        return increment.contains('"').then(|| visible(&increment).into_owned());
+    }
     let quoted = format!("{}={}", value_text(key.as_bytes()), value_text(value.as_bytes()));
     quoted.contains('"').then(|| visible(&quoted).into_owned())
 }

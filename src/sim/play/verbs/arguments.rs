@@ -2,17 +2,19 @@
 //!
 //! What the parser expects also drives completion and error messages. [`syntax`] builds a verb's syntax from its arguments.
 
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NodeId, RequestId};
 use crate::raft::node::Behaviour;
-use crate::sim::cluster::action::{MessageFilter, NodeSelector};
+use crate::sim::cluster::action::{MessageFilter, NodeSelector, RequestChoice};
 use crate::sim::play::condition::Condition;
-use crate::sim::play::names::Name;
+use crate::sim::play::names::{Name, is_number, number_after};
 use crate::sim::play::parse::condition::read_condition;
 use crate::sim::play::parse::cursor::Cursor;
+use crate::sim::play::parse::expected::Expected;
 use crate::sim::play::parse::header::need_behaviour;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::print::{condition_text, nodes_text, quoted, traffic_text};
-use crate::sim::play::statement::{Instruction, Text};
+use crate::sim::play::statement::{COMPARED_MAX, Instruction, Text};
+use crate::sim::play::token::Token;
 use std::fmt::Display;
 
 pub(super) struct Argument<T> {
@@ -115,3 +117,31 @@ pub(super) const AS_NAME: Argument<Option<Name>> = Argument {
     read: |cursor| cursor.take_as_name(),
     write: |name| name.as_ref().map_or_else(String::new, |name| format!(" as {name}")),
 };
+
+/// An earlier request: its name, its number as in `r7` or `request 7`, or nothing for the newest. A name can look like `r7`,
+/// so a number is printed in the long form.
+pub(super) const REQUEST: Argument<RequestChoice> = Argument {
+    read: read_request_choice,
+    write: |choice| match choice {
+        RequestChoice::Newest => String::new(),
+        RequestChoice::Number(id) => format!(" request {}", id.0),
+        RequestChoice::Named(name) => spaced(name),
+    },
+};
+
+fn read_request_choice(cursor: &mut Cursor<'_>) -> Result<RequestChoice, ParseError> {
+    cursor.add_expected(Expected::Described("the name of an earlier request"));
+    let Some(word) = cursor.peek_name() else { return Ok(RequestChoice::Newest) };
+    let has_number = cursor.peek(1).and_then(Token::as_word).is_some_and(is_number);
+    if has_number && cursor.take_word("request") {
+        return Ok(RequestChoice::Number(RequestId(cursor.need_number(1..=COMPARED_MAX)?)));
+    }
+    let is_name = Name::new(word).is_some_and(|name| cursor.scope().names.contains(&name));
+    let choice = match number_after('r', word) {
+        _ if is_name => RequestChoice::Named(word.into()),
+        Some(number @ 1..=COMPARED_MAX) => RequestChoice::Number(RequestId(number)),
+        _ => return Ok(RequestChoice::Newest),
+    };
+    cursor.advance();
+    Ok(choice)
+}

@@ -1,8 +1,8 @@
 //! Verbs for client requests, membership changes and snapshots.
 
-use super::arguments::{AS_NAME, Argument, NODE, NODES, action_form, spaced, syntax};
+use super::arguments::{AS_NAME, Argument, NODE, NODES, REQUEST, action_form, spaced, syntax};
 use super::{Form, Syntax, Verb, verb};
-use crate::raft::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
+use crate::raft::command::{KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::raft::ids::{Index, NODES_MAX, NodeId, NodeSet};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::sim::cluster::action::{Action, NetworkAction, NodeAction, Request, RequestTarget};
@@ -19,11 +19,20 @@ use std::sync::Arc;
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
     verb("submit", &["submit [s1] set KEY VALUE [as NAME]", "submit [s1] KEY=VALUE [as NAME]",
-            "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] del|delete KEY [as NAME]", "submit [s1] get KEY [as NAME]",
+            "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] KEY+=N|KEY-=N [as NAME]", "submit [s1] incr|decr KEY [N] [as NAME]",
+            "submit [s1] del|delete KEY [as NAME]", "submit [s1] get KEY [as NAME]",
             "submit .. from c1 N [as NAME]"],
         "Sends a client's request to a server, or to the leader; or several that arrive together.",
         "elect s1; settle; submit x=5 as write; submit s1 get x; submit x=6 from c1 1",
         Form::Action(Syntax { read: read_submit, write: write_submit })),
+    verb("retry", &["retry [s1] [REQUEST] [as NAME]"],
+        "Sends an earlier request again, by default the last command that was left without an answer, or else the newest.",
+        "elect s1; settle; submit bal+=10 from c1 1 as w; settle; retry w as again; settle; expect again = \"10\"",
+        Form::Action(syntax!(
+            |target: OPTIONAL_TARGET, choice: REQUEST, name: AS_NAME| Instruction::Act {
+                action: Action::Retry(target, choice),
+                name,
+            }))),
     verb("load", &["load N", "load off"],
         "Makes a client write every N ticks, or stop.",
         "load 10", action_form!(|interval: COUNT_OR_OFF| Action::Load(interval))),
@@ -175,7 +184,8 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let target = take_target(cursor)?;
     let request =
         if is_assignment(cursor) { need_assignment(cursor)? } else { need_request(cursor)? };
-    let has_more_writes = matches!(request, Request::Set { .. }) && is_assignment(cursor);
+    let has_more_writes =
+        matches!(request, Request::Set { .. } | Request::Increment { .. }) && is_assignment(cursor);
     if has_more_writes {
         let mut requests = vec![request];
         while is_assignment(cursor) {
@@ -196,17 +206,12 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
 pub(in crate::sim::play) fn need_preset_command(
     cursor: &mut Cursor<'_>,
 ) -> Result<GivenCommand, ParseError> {
-    let has_verb =
-        !is_assignment(cursor) && matches!(cursor.peek_word(), Some("del" | "delete" | "get"));
+    let has_verb = !is_assignment(cursor)
+        && matches!(cursor.peek_word(), Some("del" | "delete" | "get" | "incr" | "decr"));
     let request = if has_verb { need_request(cursor)? } else { need_assignment(cursor)? };
     // Without `from`, a word before a colon is the next entry's term.
     let serial = if cursor.peek_word() == Some("from") { take_serial(cursor)? } else { None };
-    let command = match &request {
-        Request::Set { key, value } => Command::Set { key, value },
-        Request::Delete { key } => Command::Delete { key },
-        Request::Get { key } => Command::Get { key },
-        _ => return Err(cursor.unexpected()),
-    };
+    let command = request.as_command().ok_or_else(|| cursor.unexpected())?;
     Ok(GivenCommand::new(command, serial))
 }
 
@@ -259,23 +264,23 @@ fn write_submit(instruction: &Instruction) -> Option<String> {
     }
 }
 
-/// ` x=5 y=7`; `None` unless every request is a `set`.
+/// ` x=5 y+=7`; `None` unless every request is a set or an increment.
 fn write_assignments(requests: &[Request]) -> Option<String> {
-    let mut text = String::new();
-    for request in requests {
-        let Request::Set { key, value } = request else { return None };
-        text += &spaced(format!("{}={}", value_text(key), value_text(value)));
-    }
-    Some(text)
+    let assignment = |request: &Request| {
+        let is_assignment = matches!(request, Request::Set { .. } | Request::Increment { .. });
+        Some(spaced(request.as_command().filter(|_| is_assignment)?.operands(value_text)))
+    };
+    requests.iter().map(assignment).collect()
 }
 
-/// `set x 5`, `del x` or `get x`; `None` for any other request.
+/// `set x 5`, `x+=5`, `del x` or `get x`; `None` for any other request.
 fn command_text(request: &Request) -> Option<String> {
     let key_text = |key: &[u8]| value_text_quoted_if(key, |key| node_word(key).is_some());
     match request {
         Request::Set { key, value } => Some(format!("set {} {}", key_text(key), value_text(value))),
         Request::Delete { key } => Some(format!("del {}", key_text(key))),
         Request::Get { key } => Some(format!("get {}", key_text(key))),
+        Request::Increment { .. } => Some(request.as_command()?.operands(value_text)),
         _ => None,
     }
 }
@@ -345,16 +350,39 @@ fn take_target(cursor: &mut Cursor<'_>) -> Result<RequestTarget, ParseError> {
     Ok(RequestTarget::Leader)
 }
 
-/// Whether the next tokens are `KEY=`.
+/// Whether the next tokens are `KEY=`, `KEY+=` or `KEY-=`.
 fn is_assignment(cursor: &Cursor<'_>) -> bool {
-    cursor.peek(0).and_then(Token::content).is_some() && cursor.is_symbol(1, Symbol::Equal)
+    let signs = [Symbol::Equal, Symbol::PlusEqual, Symbol::MinusEqual];
+    cursor.peek(0).and_then(Token::content).is_some()
+        && signs.iter().any(|sign| cursor.is_symbol(1, *sign))
 }
 
 fn need_assignment(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
     let key = need_key(cursor)?;
+    for (symbol, sign) in [(Symbol::PlusEqual, 1), (Symbol::MinusEqual, -1)] {
+        if cursor.is_symbol(0, symbol) {
+            cursor.advance();
+            return Ok(Request::Increment { key, by: need_amount(cursor, sign)? });
+        }
+    }
     cursor.need_symbol(Symbol::Equal)?;
     let value = need_value(cursor)?;
     Ok(Request::Set { key, value })
+}
+
+/// Parses a whole number, and multiplies it by `sign`.
+fn need_amount(cursor: &mut Cursor<'_>, sign: i128) -> Result<i64, ParseError> {
+    let position = cursor.position();
+    let bytes = cursor.need_bytes("a whole number")?;
+    let amount = str::from_utf8(&bytes).ok().and_then(|text| signed_amount(text, sign));
+    amount.ok_or_else(|| ParseError::custom(position, AMOUNT_RULE))
+}
+
+pub(crate) const AMOUNT_RULE: &str = "a counter changes by a whole number that fits into 64 bits";
+
+/// The number in `text` times `sign`, if that fits.
+pub(crate) fn signed_amount(text: &str, sign: i128) -> Option<i64> {
+    text.parse::<i128>().ok()?.checked_mul(sign)?.try_into().ok()
 }
 
 fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
@@ -374,6 +402,15 @@ fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
     if cursor.take_word("get") {
         let key = need_key(cursor)?;
         return Ok(Request::Get { key });
+    }
+    if let Some(sign) = cursor.take_choice(&[("incr", 1), ("decr", -1)]) {
+        let key = need_key(cursor)?;
+        let has_amount = cursor.is_quoted()
+            || cursor
+                .peek_word()
+                .is_some_and(|word| word.starts_with(|it: char| it.is_ascii_digit()));
+        let by = if has_amount { need_amount(cursor, sign.into())? } else { sign.into() };
+        return Ok(Request::Increment { key, by });
     }
     cursor.add_expected(Expected::Described("`KEY=VALUE`"));
     Err(cursor.unexpected())

@@ -1,10 +1,14 @@
 //! Verbs for messages in flight and for those sent later.
 
-use super::arguments::{Argument, COUNT, FILTER, OPTIONAL_FILTER, action_form, spaced, syntax};
+use super::arguments::{
+    Argument, COUNT, FILTER, OPTIONAL_FILTER, REQUEST, action_form, spaced, syntax,
+};
 use super::{Form, Syntax, Verb, verb};
 use crate::sim::cluster::action::{Action, MessageAction, MessageChoice, NetworkAction, Pick};
 use crate::sim::play::names::message_word;
+use crate::sim::play::parse::cursor::Cursor;
 use crate::sim::play::parse::expected::Expected;
+use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::print::traffic_text;
 use crate::sim::play::statement::Instruction;
 
@@ -14,10 +18,10 @@ pub(super) const VERBS: &[Verb] = &[
         "Delivers a message now, whatever its due tick.",
         "elect s1; deliver s1->s2 vote",
         action_form!(|message: MESSAGE, pick: ALL_OR_LAST| Action::Message(message, pick, MessageAction::Deliver))),
-    verb("drop", &["drop MESSAGE [all|last]"],
-        "Drops a message.",
-        "elect s1; drop s1->* all",
-        action_form!(|message: MESSAGE, pick: ALL_OR_LAST| Action::Message(message, pick, MessageAction::Drop))),
+    verb("drop", &["drop MESSAGE [all|last]", "drop answer [REQUEST]"],
+        "Drops a message, or the answer to a request, by default the newest.",
+        "elect s1; settle; submit x=5; drop s1->s2; drop answer; settle",
+        Form::Action(Syntax { read: read_drop, write: write_drop })),
     verb("dup", &["dup MESSAGE [last]"],
         "Puts a second copy of a message in flight.",
         "elect s1; dup s1->s2",
@@ -44,6 +48,24 @@ pub(super) const VERBS: &[Verb] = &[
         "lose *->s3; keep",
         action_form!(|filter: OPTIONAL_FILTER| Action::Network(NetworkAction::Keep(filter)))),
 ];
+
+fn read_drop(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
+    Ok(Instruction::act(if cursor.take_word("answer") {
+        Action::DropAnswer((REQUEST.read)(cursor)?)
+    } else {
+        Action::Message((MESSAGE.read)(cursor)?, (ALL_OR_LAST.read)(cursor)?, MessageAction::Drop)
+    }))
+}
+
+fn write_drop(instruction: &Instruction) -> Option<String> {
+    match instruction.action()? {
+        Action::DropAnswer(choice) => Some(format!(" answer{}", (REQUEST.write)(choice))),
+        Action::Message(message, pick, MessageAction::Drop) => {
+            Some((MESSAGE.write)(message) + &(ALL_OR_LAST.write)(pick))
+        }
+        _ => None,
+    }
+}
 
 /// `LINK [KIND]` or `mN`.
 const MESSAGE: Argument<MessageChoice> = Argument {

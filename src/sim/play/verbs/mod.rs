@@ -18,6 +18,8 @@ mod texts;
 mod time;
 
 pub use clients::request_text;
+#[cfg(feature = "tui")]
+pub(crate) use clients::{AMOUNT_RULE, signed_amount};
 
 use super::parse::cursor::Cursor;
 use super::parse::header::HeaderDraft;
@@ -77,6 +79,7 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("write", "submit"),
     ("put", "submit"),
     ("get", "submit"),
+    ("resend", "retry"),
     ("wait", "until"),
     ("sleep", "tick"),
     ("assert", "expect"),

@@ -128,7 +128,12 @@ fn add_persistent_state(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) 
 fn add_sessions(store: &Store, label: &str, sheet: &mut Sheet) {
     let mut sessions = store.sessions();
     for (client, SessionEntry { number, by }) in sessions.by_ref().take(CLIENTS_MAX) {
-        sheet.fact(label, format!("c{client}: last command {number}, at #{by}"));
+        let answer = match store.saved_sum(client) {
+            Some(Ok(sum)) => format!(", answer {sum}"),
+            Some(Err(_)) => ", answer: an error".to_owned(),
+            None => String::new(),
+        };
+        sheet.fact(label, format!("c{client}: last command {number}, at #{by}{answer}"));
     }
     add_unlisted(sessions.count(), sheet);
 }

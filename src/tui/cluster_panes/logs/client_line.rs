@@ -55,5 +55,5 @@ fn has_waiting_request(picture: &Picture<'_>) -> bool {
 
 fn is_finished(request: &ClientRequest<'_>) -> bool {
     let RequestState::Answered(answer) = request.state else { return false };
-    matches!(answer.outcome, Outcome::Ok | Outcome::Unknown(_))
+    !answer.is_lost && matches!(answer.outcome, Outcome::Ok | Outcome::Unknown(_))
 }

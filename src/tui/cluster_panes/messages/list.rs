@@ -1,7 +1,8 @@
-//! The list of the messages in flight, in order of arrival, and then of those that the last action lost.
+//! The list of the messages in flight, in order of arrival, then of those that the last action lost, and then of the
+//! answers to clients.
 
-use crate::raft::ids::NodeId;
-use crate::raft::transport::{InFlight, Message, MessageKind, MessageNumber};
+use crate::raft::transport::{InFlight, Message, MessageKind};
+use crate::session::RequestRecord;
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::state::Pane;
@@ -16,32 +17,51 @@ const WIDTH_WITH_DETAILS: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
 
 struct Row<'a> {
-    number: MessageNumber,
-    from: NodeId,
-    to: NodeId,
+    /// `m7`, or a request's `r7`.
+    number: String,
+    /// The sender and the receiver.
+    ends: [String; 2],
     description: String,
-    /// `None` if the message was lost.
-    flight: Option<&'a InFlight>,
+    state: State<'a>,
+}
+
+enum State<'a> {
+    InFlight(&'a InFlight),
+    /// An answer reaches its client with the next tick or request.
+    Answer,
+    Lost,
 }
 
 impl<'a> Row<'a> {
     fn in_flight(view: &View<'_>, flight: &'a InFlight) -> Self {
         Self {
-            number: flight.number,
-            from: flight.envelope.from,
-            to: flight.envelope.to,
+            number: flight.number.to_string(),
+            ends: [flight.envelope.from, flight.envelope.to].map(|end| end.to_string()),
             description: describe(view, flight),
-            flight: Some(flight),
+            state: State::InFlight(flight),
         }
     }
 
     fn lost(message: &LostMessage) -> Self {
         Self {
-            number: message.number,
-            from: message.from,
-            to: message.to,
+            number: message.number.to_string(),
+            ends: [message.from, message.to].map(|end| end.to_string()),
             description: message.kind.name(),
-            flight: None,
+            state: State::Lost,
+        }
+    }
+
+    fn answer(view: &View<'_>, record: &RequestRecord) -> Self {
+        let request =
+            words::request_in_brief(view, record.what.without_serial(), words::REQUEST_WIDTH_MAX);
+        Self {
+            number: record.id.to_string(),
+            ends: [
+                record.node.map(|node| node.to_string()).unwrap_or_default(),
+                "client".to_owned(),
+            ],
+            description: format!("answer to {request}"),
+            state: if record.is_answer_lost { State::Lost } else { State::Answer },
         }
     }
 }
@@ -70,9 +90,12 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
     let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
+    let answers_above = scroll.top.saturating_sub(view.first_answer_row());
+    let answers = view.answers_in_flight().skip(answers_above).map(|it| Row::answer(view, it));
     // After a step, a wire shows that step's message, and a highlighted row would compete with it.
     let highlights_cursor = view.stepped_rpc().is_none();
-    for (line, row) in (0..list.height).zip(in_flight.chain(lost).take(extent.page)) {
+    for (line, row) in (0..list.height).zip(in_flight.chain(lost).chain(answers).take(extent.page))
+    {
         let is_selected = scroll.top + usize::from(line) == scroll.cursor;
         let is_highlighted = is_selected && highlights_cursor;
         if is_highlighted {
@@ -98,21 +121,22 @@ fn draw_row(
 ) {
     let theme = view.theme;
     if is_wide {
-        pen.left(&row.number.to_string(), NUMBER_WIDTH, theme.label());
+        pen.left(&row.number, NUMBER_WIDTH, theme.label());
     }
     let style = if is_highlighted { theme.loud().bold() } else { theme.text() };
-    pen.text(&format!("{}{}{}", row.from, theme.signs.next, row.to), style).skip(1);
+    pen.text(&row.ends.join(&theme.signs.next.to_string()), style).skip(1);
 
-    let status = match row.flight {
-        None => "lost".to_owned(),
-        Some(_) if view.is_replay() => String::new(),
-        Some(flight) if !flight.is_deliverable() => "held".to_owned(),
-        Some(flight) => {
+    let status = match row.state {
+        State::Lost => "lost".to_owned(),
+        State::Answer => String::new(),
+        State::InFlight(_) if view.is_replay() => String::new(),
+        State::InFlight(flight) if !flight.is_deliverable() => "held".to_owned(),
+        State::InFlight(flight) => {
             let width = pen.room().saturating_sub(columns(&row.description) + 1);
             words::first_that_fits(arrival_wordings(view, flight), width)
         }
     };
-    let status_style = if row.flight.is_some() { theme.label() } else { theme.lost() };
+    let status_style = if matches!(row.state, State::Lost) { theme.lost() } else { theme.label() };
     let reserved = if status.is_empty() { 0 } else { columns(&status) + 1 };
     let description_width = pen.room().saturating_sub(reserved);
     pen.cut(&row.description, description_width, style);

@@ -92,6 +92,8 @@ fn question_about_selection(view: &View<'_>) -> WhyQuestion {
         WhyQuestion::UnderWay(flight.number)
     } else if let Some(lost) = view.selected_loss() {
         WhyQuestion::UnderWay(lost.number)
+    } else if let Some(record) = view.focused_answer() {
+        WhyQuestion::NotAnswered(record.id)
     } else {
         WhyQuestion::Nothing
     }

@@ -338,10 +338,11 @@ fn heal(view: &View<'_>) -> Option<Offer> {
 
 /// The offers for an idle cluster. A server that is down comes back before the next fault.
 fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
-    let write = match view.retry_on_offer().and_then(|record| record.what.serial()) {
-        Some(_) => Offer::statement("retry"),
-        None => Offer::new(BindingId::Write, "write"),
-    };
+    let write =
+        match view.retry_on_offer().filter(|it| it.what.serial().is_some() || it.is_answer_lost) {
+            Some(_) => Offer::statement("retry"),
+            None => Offer::new(BindingId::Write, "write"),
+        };
     if let Some(restart) = restart(view) {
         return vec![write, restart];
     }
@@ -382,7 +383,7 @@ fn next_step_to_stale_read(
     let applied =
         leader.log().entry(leader.applied_index()).filter(|it| it.index > holder.applied_index());
     if let Some(Payload::Command(bytes)) = applied.map(|it| it.payload)
-        && let Ok(Command::Set { key, .. } | Command::Delete { key }) = decode_command(bytes)
+        && let Some(key) = decode_command(bytes).ok().filter(Command::is_write).map(|it| it.key())
     {
         let read =
             Action::Submit(RequestTarget::Node(holder.id()), Request::Read { key: key.into() });

@@ -1,6 +1,8 @@
-//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest [`requests`].
+//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the clients' [`sessions`] and
+//! their latest [`requests`].
 
 pub(crate) mod requests;
+mod sessions;
 mod table;
 mod values;
 
@@ -11,7 +13,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::features::causes::state::Subject;
 use crate::tui::state::Pane;
-use crate::tui::state::layout::split_top;
+use crate::tui::state::layout::{split_bottom, split_top};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
@@ -108,14 +110,18 @@ fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.display.shows_stores() || view.simulation.pages().shows_stores()
 }
 
+/// An empty store needs a row for its note.
+fn key_row_count(view: &View<'_>) -> u16 {
+    cells(view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0)).max(1)
+}
+
 /// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     if !view.ui.display.shows_stores() {
         let has_requests = area.height >= HEIGHT_FOR_REQUESTS;
         return split_top(area, if has_requests { area.height.div_ceil(2) } else { area.height });
     }
-    let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
-    let key_rows = cells(key_count).max(1);
+    let key_rows = key_row_count(view).saturating_add(sessions::height(view));
     // The keys also get the rows that the requests leave free.
     let free_height = area.height.saturating_sub(1 + requests::height(view, area).max(1));
     let height = area.height.div_ceil(2).max(HEADER_ROWS + key_rows.min(KEY_ROWS_MIN));
@@ -127,8 +133,18 @@ fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     split_top(area, if has_room { height.min(height_max) } else { area.height })
 }
 
-fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
+/// Splits the part above the requests into the keys and the sessions. Unless the user has asked for the pane, the sessions
+/// get only the lines that the keys leave.
+fn split_table(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     let (table, _) = split(view, area);
+    let free_height = table.height.saturating_sub(HEADER_ROWS.saturating_add(key_row_count(view)));
+    let share = if view.ui.display.shows_stores() { table.height / 3 } else { 0 };
+    let height = sessions::height(view).min(free_height.max(share));
+    split_bottom(table, if height > 1 { height } else { 0 })
+}
+
+fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
+    let (table, _) = split_table(view, area);
     Extent {
         count: keys.map_or(0, Keys::count),
         page: table.height.saturating_sub(HEADER_ROWS).into(),
@@ -175,13 +191,15 @@ fn visible_keys<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'st
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let table = Table { view, visible: &visible_keys(view, area).ok()?, area: split(view, area).0 };
+    let table =
+        Table { view, visible: &visible_keys(view, area).ok()?, area: split_table(view, area).0 };
     table.rows().get(usize::from(position.y.checked_sub(area.y)?))?.position.map(Target::Row)
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
-    let (table, requests) = split(view, area);
-    requests::draw(view, requests, buffer);
+    let (table, sessions) = split_table(view, area);
+    sessions::draw(view, sessions, buffer);
+    requests::draw(view, split(view, area).1, buffer);
     let note = match visible_keys(view, area) {
         Ok(visible) => {
             Table { view, visible: &visible, area: table }.draw(buffer);

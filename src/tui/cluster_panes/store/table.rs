@@ -3,6 +3,7 @@
 
 use super::values::{KeyValues, NOT_SET, exclusion_sign, group_name, hidden_keys, value_style};
 use super::{equal_stores, live_groups};
+use crate::raft::command::key_text;
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -21,7 +22,7 @@ const SPREAD_WIDTH_MAX: u16 = 23;
 const GAP: u16 = 2;
 /// Values get rows of their own rather than being truncated to less than this width.
 const TRUNCATED_WIDTH_MIN: u16 = 12;
-/// The same limit if those rows would hide keys.
+/// The narrowest column, if a row for each value would hide keys.
 const CROWDED_WIDTH_MIN: u16 = 8;
 
 #[derive(Default)]
@@ -105,7 +106,11 @@ impl<'a> Table<'_, 'a> {
     }
 
     fn key_names(&self, width: u16) -> Vec<String> {
-        self.visible.keys.iter().map(|(_, key)| shorten::text(self.view, key, width)).collect()
+        self.visible
+            .keys
+            .iter()
+            .map(|(_, key)| key_text(shorten::text(self.view, key, width)))
+            .collect()
     }
 
     fn live_nodes(&self, servers: NodeSet) -> impl Iterator<Item = NodeView<'a>> {

@@ -426,7 +426,7 @@ impl RequestLine {
             return Some(Self { start, end: diagram.now_x, symbol: dashed, style: theme.label() });
         };
         let end = visible_column(*answer_tick)?;
-        let style = theme.text();
+        let style = if record.is_answer_lost { theme.lost() } else { theme.text() };
         Some(match outcome {
             Outcome::Refused(_) => Self { start: end, end, symbol: theme.signs.no, style },
             _ => Self { start, end, symbol: solid, style },

@@ -83,16 +83,15 @@ pub(crate) const DELIVER: KeyBinding =
         .within(&[Mode::Message])
         .footer(1);
 
-pub(crate) const DROP: KeyBinding = row(
-    KeyGroup::Messages,
-    &[char_key('d', |app| super::act_on_message(app, MessageAction::Drop))],
-    Always("drop"),
-)
-.id(BindingId::DropMessage)
-.help("drop the selected message: it is lost")
-.verb("drop m7")
-.refusal(no_message)
-.footer(4);
+pub(crate) const DROP: KeyBinding =
+    row(KeyGroup::Messages, &[char_key('d', super::drop_selected)], Always("drop"))
+        .id(BindingId::DropMessage)
+        .help("drop the selected message: it is lost")
+        .verb("drop m7")
+        .refusal(|view| {
+            no_message(view).filter(|_| view.focused_answer().is_none_or(|it| it.is_answer_lost))
+        })
+        .footer(4);
 
 pub(crate) const DUPLICATE: KeyBinding = row(
     KeyGroup::Messages,
@@ -138,7 +137,13 @@ pub(crate) const LOAD: KeyBinding = row(
 .footer(14);
 
 fn no_message(view: &View<'_>) -> Option<&'static str> {
-    refuse_if(view.focused_message().is_none(), NO_MESSAGE)
+    match view.focused_answer() {
+        Some(answer) if answer.is_answer_lost => {
+            Some("this answer is lost: :retry sends the request again")
+        }
+        Some(_) => Some("an answer to a client can only be dropped, with d"),
+        None => refuse_if(view.focused_message().is_none(), NO_MESSAGE),
+    }
 }
 
 fn no_election_timer(view: &View<'_>) -> Option<&'static str> {

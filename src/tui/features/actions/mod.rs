@@ -6,7 +6,7 @@ pub(crate) mod no_leader;
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::action::{
     Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
-    NodeSelector, Pick,
+    NodeSelector, Pick, RequestChoice,
 };
 use crate::sim::cluster::{Action, NodeView};
 use crate::sim::play::print::action_text;
@@ -87,6 +87,14 @@ pub(crate) fn act_on_message(app: &mut App, action: MessageAction) {
             stepping::prepare_step_report(app);
         }
         act(app, Action::Message(MessageChoice::Number(number), Pick::First, action));
+    }
+}
+
+/// Drops the selected message, or the selected answer to a client.
+pub(crate) fn drop_selected(app: &mut App) {
+    match app.view().focused_answer().map(|record| record.id) {
+        Some(request) => act(app, Action::DropAnswer(RequestChoice::Number(request))),
+        None => act_on_message(app, MessageAction::Drop),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
-use crate::sim::check::{Invariant, Violation};
+use crate::sim::check::{Invariant, Violation, ViolationKind};
 use crate::tui::cluster_panes::members;
 use crate::tui::feed::caption::remark_on_stale_answer;
 use crate::tui::state::{Mode, Pane};
@@ -23,7 +23,8 @@ pub(crate) fn sheet(view: &View<'_>) -> Sheet {
         [only] => format!("VIOLATED {}", only.invariant),
         [first, more @ ..] => format!("VIOLATED {} and {} more", first.invariant, more.len()),
     };
-    let mut sheet = Sheet { is_alarm: true, ..Sheet::titled(name) };
+    let worst = violations.iter().map(|it| it.invariant).max_by_key(|it| it.harm());
+    let mut sheet = Sheet { alarm: worst, ..Sheet::titled(name) };
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
         sheet.rows.extend(stale_answer(view, violation));
@@ -63,11 +64,20 @@ fn stale_answer(view: &View<'_>, violation: &Violation) -> Option<SheetRow> {
 }
 
 fn remarks(view: &View<'_>) -> impl Iterator<Item = SheetRow> {
-    let is_harmless =
-        view.simulation.violations().iter().all(|it| it.invariant == Invariant::QuorumsOverlap);
+    let violated = || view.simulation.violations().iter().map(|it| it.invariant);
+    let risk = if violated().all(|it| it == Invariant::QuorumsOverlap) {
+        "So far this is only a risk: two majorities may share no server."
+    } else {
+        "So far this is only a risk: no client has had a wrong answer."
+    };
     let has_cancelled = view.ui.alarm.open.as_ref().is_some_and(|it| it.has_cancelled_command);
+    let lacks_session =
+        view.ui.alarm.violations().iter().any(|it| it.kind == ViolationKind::NoSession);
     let remarks = [
-        is_harmless.then_some("So far this is only a risk: two majorities may share no server."),
+        lacks_session.then_some(
+            "A session prevents this: end the command with a client and a number, as in x+=1 c1:1.",
+        ),
+        violated().all(Invariant::is_only_a_risk).then_some(risk),
         has_cancelled.then_some("Your command has ended early."),
     ];
     remarks.into_iter().flatten().map(|it| SheetRow::Text(it.to_owned()))

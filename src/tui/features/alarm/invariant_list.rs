@@ -73,7 +73,9 @@ fn invariant_row(view: &View<'_>, invariant: &InvariantRow) -> SheetRow {
             Some(violation) => format!("VIOLATED at tick {}: {violation}", violation.tick),
             None => invariant.sentence.to_owned(),
         },
-        is_wrong: violation.is_some(),
+        alert: violation.map(|it| {
+            if it.invariant.is_only_a_risk() { view.theme.warning() } else { view.theme.lost() }
+        }),
     }
 }
 

@@ -92,7 +92,7 @@ fn sheet(view: &View<'_>) -> Sheet {
 }
 
 fn item_row(name: &str, remark: String) -> SheetRow {
-    SheetRow::Item { sign: String::new(), name: name.to_owned(), remark, is_wrong: false }
+    SheetRow::Item { sign: String::new(), name: name.to_owned(), remark, alert: None }
 }
 
 fn searchable_texts(view: &View<'_>) -> Vec<String> {

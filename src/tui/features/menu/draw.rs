@@ -134,7 +134,7 @@ impl MenuRow {
             MenuAction::OpenPrompt(line, _) => format!(":{line}"),
             MenuAction::Press(_) => String::new(),
         };
-        SheetRow::Item { sign, name, remark, is_wrong: false }
+        SheetRow::Item { sign, name, remark, alert: None }
     }
 }
 
@@ -211,7 +211,7 @@ impl MenuBuilder<'_> {
         self.add_membership_rows(id);
 
         // The next two have keys. List them late, so that a small screen shows the actions that only the menu offers.
-        self.add_key(BindingId::Write, "set, get or delete a key", None);
+        self.add_key(BindingId::Write, "set, get, delete or add to a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
         self.add_key(BindingId::PauseServer, name, obstacle_if_down(node));
         self.add_latency_row(id);

@@ -22,7 +22,7 @@ pub(crate) const COMMAND: KeyBinding = row(
 pub(crate) const WRITE: KeyBinding =
     row(KeyGroup::Clients, &[char_key('c', fallible!(super::begin_request))], Always("write"))
         .id(BindingId::Write)
-        .help("set, get or delete a key; select a stale leader to send it there")
+        .help("set, get, delete or add to a key; select a stale leader to send it there")
         .keeps_walk()
         .verb("submit set x 5")
         .footer(5);

@@ -3,10 +3,12 @@
 use super::command::Command;
 use super::reading::read_line;
 use super::state::{Preview, Prompt};
+use crate::raft::command::key_text;
 use crate::raft::node::Role;
 use crate::raft::node::event::words::nodes;
 use crate::raft::text::{join_with, short};
 use crate::sim::cluster::action::{NetworkAction, NodeAction, Request, RequestTarget};
+use crate::sim::cluster::event::clauses::asked_to;
 use crate::sim::cluster::{Action, NodeView};
 use crate::sim::play::condition::Condition;
 use crate::sim::play::print::statement_text;
@@ -146,6 +148,21 @@ fn describe_statement(app: &App, statement: &Statement) -> String {
             let tip = follower_read_tip(app, *target, request);
             format!("{}: {}{tip}", describe_target(app, *target), describe_request(request))
         }
+        Some(Action::Retry(_, choice)) => {
+            match app.simulation.history().current_run().request_to_retry(choice) {
+                Ok(record) => {
+                    let is_write = record.what.as_command().is_some_and(|it| it.is_write());
+                    let is_at_risk = is_write && record.what.serial().is_none();
+                    let warning = if is_at_risk {
+                        ". It has no client and number, as in x=5 c1:1, so it may run twice"
+                    } else {
+                        ""
+                    };
+                    format!("sends this again: {}{warning}", describe_request(&record.what))
+                }
+                Err(error) => error.to_string(),
+            }
+        }
         Some(Action::Network(NetworkAction::Partition(named))) => {
             let groups = groups::with_remainder(named, app.simulation.view().node_count() as u64);
             let groups: Vec<_> = groups.into_iter().map(nodes).collect();
@@ -226,10 +243,11 @@ fn follower_read_tip(app: &App, target: RequestTarget, request: &Request) -> &'s
 
 fn describe_request(request: &Request) -> String {
     match request {
-        Request::Set { key, value } => format!("set {} to {}", short(key), short(value)),
-        Request::Get { key } => format!("get {}", short(key)),
-        Request::Delete { key } => format!("delete {}", short(key)),
-        Request::Read { key } => format!("read {} without a log entry", short(key)),
+        Request::Set { key, value } => format!("set {} to {}", key_text(short(key)), short(value)),
+        Request::Get { .. } | Request::Delete { .. } | Request::Increment { .. } => {
+            asked_to(request)
+        }
+        Request::Read { .. } => format!("{} without a log entry", asked_to(request)),
         Request::Numbered { serial, what } => {
             format!(
                 "{}, as command {} of client {}",

@@ -24,9 +24,10 @@ use crate::tui::toolkit::theme::Palette;
 pub(super) fn read_line(app: &App, kind: PromptKind, line: &str) -> Result<Command, String> {
     let command = match kind {
         PromptKind::Command => read_command(app, line)?,
+        PromptKind::Client if retries::is_statement(line) => read_command(app, line)?,
         PromptKind::Client => {
             read_client_command(app, line, client_target(app)).map_err(|error| {
-                retries::advise(app, line).or_else(|| suggest_key(app, line)).unwrap_or(error)
+                retries::advise(line).or_else(|| suggest_key(app, line)).unwrap_or(error)
             })?
         }
         PromptKind::Groups => {

@@ -42,7 +42,7 @@ pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> 
         _ if parts.iter().filter(|part| has_word(part, "as")).count() > 1 => return Err(error),
         [part] => {
             return read_shorthand(app, part).map_err(|error| {
-                let advice = number_mistake(part).or_else(|| retries::advise(app, part));
+                let advice = number_mistake(part).or_else(|| retries::advise(part));
                 advice.or_else(|| suggest_command(app, part)).unwrap_or(error)
             });
         }
@@ -102,9 +102,6 @@ pub(super) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, Stri
 
 /// Reads one statement that is not written as in a play.
 fn read_shorthand(app: &App, text: &str) -> Result<Command, String> {
-    if let Some(retry) = retries::read(app, text) {
-        return Ok(retry);
-    }
     let (word, rest) = first_word(text);
     let lower_case = word.to_ascii_lowercase();
     let key_verb = app.view().keymap.verb_of_key(word).filter(|_| !rest.starts_with('='));

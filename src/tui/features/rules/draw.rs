@@ -124,7 +124,7 @@ fn feature_row(view: &View<'_>, feature: &Feature) -> SheetRow {
         sign: if feature.is_in_force(settings) { signs.yes } else { signs.free }.to_string(),
         name: feature.brief.to_owned(),
         remark: feature.value(settings),
-        is_wrong: false,
+        alert: None,
     }
 }
 
@@ -136,7 +136,12 @@ fn rule_row(view: &View<'_>, rule: &Rule) -> SheetRow {
         Some(feature) => (signs.free, format!("needs {}", feature.name)),
         None => (signs.yes, String::new()),
     };
-    SheetRow::Item { sign: sign.to_string(), name: rule.brief.to_owned(), remark, is_wrong: !is_on }
+    SheetRow::Item {
+        sign: sign.to_string(),
+        name: rule.brief.to_owned(),
+        remark,
+        alert: (!is_on).then(|| view.theme.warning()),
+    }
 }
 
 fn description(rule: &Rule) -> String {

@@ -21,8 +21,8 @@ use crate::tui::view_model::{KeyResult, words};
 pub(crate) fn step_forward(app: &mut App) -> KeyResult {
     prepare_step_report(app);
     // In a role play, even a heartbeat may be a question for the user.
-    let follows_request =
-        matches!(last_action(app), Some(Action::Submit(..))) && app.view().playing_as.is_none();
+    let follows_request = matches!(last_action(app), Some(Action::Submit(..) | Action::Retry(..)))
+        && app.view().playing_as.is_none();
     let step = if follows_request { Simulation::step_to_request } else { Simulation::step_forward };
     time_travel::move_forward(app, step, Action::Step(1))
 }

@@ -79,8 +79,8 @@ fn noun_phrase(action: &Action) -> Option<String> {
     let (noun, servers) = match action {
         Action::Tick(ticks @ 1..) => return Some(words::count(*ticks, "tick", "ticks")),
         Action::Network(NetworkAction::Partition(_)) => return Some("the split".to_owned()),
-        Action::Submit(_, Request::Set { key, value }) => {
-            return Some(format!("the write {}={}", short(key), short(value)));
+        Action::Submit(_, write @ (Request::Set { .. } | Request::Increment { .. })) => {
+            return Some(format!("the write {}", write.as_command()?.operands(short)));
         }
         Action::Node(servers, NodeAction::Crash) => ("crash", servers),
         Action::Node(servers, NodeAction::Restart) => ("restart", servers),

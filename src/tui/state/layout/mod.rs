@@ -273,7 +273,7 @@ pub(crate) fn split_top(area: Rect, lines: u16) -> (Rect, Rect) {
 }
 
 /// Splits an area into the rest and its last rows.
-fn split_bottom(area: Rect, lines: u16) -> (Rect, Rect) {
+pub(crate) fn split_bottom(area: Rect, lines: u16) -> (Rect, Rect) {
     split_top(area, area.height - lines.min(area.height))
 }
 

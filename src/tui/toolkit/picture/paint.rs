@@ -53,6 +53,7 @@ fn style(ink: Ink, theme: &Theme) -> Style {
         Ink::Struck => theme.lost().crossed_out(),
         Ink::Warning => theme.warning(),
         Ink::Alert => theme.lost(),
+        Ink::Risk => theme.risk(),
         Ink::Alarm => theme.alarm(),
         Ink::Term(term) => theme.line(term).bold(),
         Ink::Wire(term) => theme.wire(term),

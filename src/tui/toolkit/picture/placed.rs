@@ -107,6 +107,8 @@ pub enum Ink {
     Alert,
     /// Like `Alert`, with a fill.
     Alarm,
+    /// A violation that has done no harm so far.
+    Risk,
     Term(Term),
     Wire(Term),
     /// The fill of a term: a leader's badge, or a slot that counts.

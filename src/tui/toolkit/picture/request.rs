@@ -12,6 +12,8 @@ pub struct ClientRequest<'a> {
     /// The server that was asked. `None` if the request was for the leader, and there was none.
     pub server: Option<NodeId>,
     pub state: RequestState<'a>,
+    /// The request that this one sends again.
+    pub retry_of: Option<RequestId>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -74,15 +76,20 @@ pub struct Answer<'a> {
     pub is_stale: bool,
     /// The outcome is unknown, but a retry of the command was answered.
     pub has_answered_retry: bool,
+    /// The server has sent it, but the client never gets it.
+    pub is_lost: bool,
 }
 
 impl Answer<'_> {
-    /// Whether it is stale or a refusal, or leaves the outcome unknown.
+    /// Whether it is stale, lost, an error or a refusal, or leaves the outcome unknown.
     pub(crate) fn has_failed(self) -> bool {
         let is_failure = matches!(
             self.outcome,
-            Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_)
+            Outcome::Refused(_)
+                | Outcome::NotTransferred(_)
+                | Outcome::Unknown(_)
+                | Outcome::Sum { sum: Err(_), .. }
         );
-        self.is_stale || is_failure
+        self.is_stale || self.is_lost || is_failure
     }
 }

@@ -43,6 +43,7 @@ fn is_action(event: &ClusterEvent) -> bool {
             Event::Campaign { .. } | Event::Precampaign { .. } | Event::Compacted { .. },
         )
         | Fact::Copied { .. }
+        | Fact::AnswerLost { .. }
         | Fact::Delayed { .. } => event.cause == Cause::Hand,
         Fact::Lost { why, .. } => why == Loss::Dropped,
         Fact::Node(_)
@@ -52,6 +53,7 @@ fn is_action(event: &ClusterEvent) -> bool {
         | Fact::Durable { .. }
         | Fact::Answered { .. }
         | Fact::Repeated(_)
+        | Fact::IncrementFailed { .. }
         | Fact::TailCut { .. }
         | Fact::DamageFound { .. } => false,
         _ => true,

@@ -74,9 +74,10 @@ impl View<'_> {
         notices.into_iter().flatten().collect()
     }
 
+    /// The worst violation; the earliest if several tie.
     fn shown_violation(&self) -> Option<Invariant> {
-        let first = self.simulation.violations().first().filter(|_| self.shows().violations)?;
-        Some(first.invariant)
+        let violated = self.simulation.violations().iter().map(|it| it.invariant);
+        violated.rev().max_by_key(|it| it.harm()).filter(|_| self.shows().violations)
     }
 
     fn return_notice(&self) -> Option<Notice> {

@@ -25,6 +25,7 @@ impl<'a> View<'a> {
             what: &record.what,
             server: record.node,
             state: self.shown_request_state(record),
+            retry_of: record.retry_of,
         };
         (records.iter().map(request).collect(), unlisted_count)
     }
@@ -60,7 +61,14 @@ impl<'a> View<'a> {
             Some((_, has_newer_request)) if !has_newer_request => [oldest, newest, None],
             _ => [newest, oldest, None],
         };
-        order.into_iter().flatten().collect()
+        let mut records: Vec<_> = order.into_iter().flatten().collect();
+        // A retry is read together with the request that it repeats.
+        let earlier = records.first().and_then(|it| self.simulation.requests().get(it.retry_of?));
+        if let Some(earlier) = earlier.filter(|it| self.sees_request(it)) {
+            records.retain(|it| it.id != earlier.id);
+            records.insert(1, earlier);
+        }
+        records
     }
 
     fn pending_requests(&self) -> impl DoubleEndedIterator<Item = &'a RequestRecord> {
@@ -97,6 +105,7 @@ impl<'a> View<'a> {
             has_answered_retry: matches!(outcome, Outcome::Unknown(_))
                 && self.shows().viewpoint.is_none()
                 && self.simulation.requests().has_answered_retry(record),
+            is_lost: record.is_answer_lost && outcome.is_sent() && self.shows().viewpoint.is_none(),
         })
     }
 

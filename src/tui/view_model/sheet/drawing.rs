@@ -118,13 +118,18 @@ fn draw_heading(
     buffer: &mut Buffer,
 ) {
     let theme = view.theme;
-    if sheet.is_alarm {
+    if let Some(invariant) = sheet.alarm {
+        let (rule_style, name_style) = if invariant.is_only_a_risk() {
+            (theme.warning(), theme.risk())
+        } else {
+            (theme.lost(), theme.alarm())
+        };
         let mut pen = Pen::on(buffer, area, 0, theme);
         let width = pen.room();
         let [_, thick_rule] = theme.signs.rules;
-        pen.repeat(thick_rule, width, theme.lost());
+        pen.repeat(thick_rule, width, rule_style);
         let name = format!(" {} {} ", theme.signs.no, sheet.name);
-        Pen::on(buffer, area, 0, theme).skip(1).text(&name, theme.alarm());
+        Pen::on(buffer, area, 0, theme).skip(1).text(&name, name_style);
         return;
     }
     let caption = match caption.unwrap_or(&sheet.caption) {

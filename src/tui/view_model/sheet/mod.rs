@@ -8,6 +8,7 @@ mod row_lines;
 
 use super::{Target, View, words};
 use crate::raft::node::Tally;
+use crate::sim::check::Invariant;
 use crate::sim::explain::rpc::RpcRow;
 use crate::sim::play::pointing::PointingText;
 use crate::sim::play::statement::ANSWER_LETTERS;
@@ -17,6 +18,7 @@ use crate::tui::toolkit::scroll::{Extent, Scroll};
 use crate::tui::toolkit::theme::Theme;
 use columns::ColumnPage;
 use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
 use ratatui::text::Line;
 use row_lines::{fact_line, fitted_lines};
 
@@ -45,7 +47,8 @@ pub struct Sheet {
     pub(crate) counter: String,
     /// Progress through a play as `(position, length)`, for the heading's progress bar.
     pub(crate) progress: Option<(usize, usize)>,
-    pub(crate) is_alarm: bool,
+    /// For an alarm, the worst of its violations.
+    pub(crate) alarm: Option<Invariant>,
     pub(crate) rows: Vec<SheetRow>,
     /// The selected row's description, shown at the bottom. `None` if rows cannot be selected.
     pub(crate) description: Option<String>,
@@ -92,8 +95,8 @@ pub(crate) enum SheetRow {
     Line(Line<'static>),
     /// A part of the description of an RPC.
     Rpc(RpcRow),
-    /// An item of a list. `is_wrong` draws it in red, as for a violated invariant or a rule that is off.
-    Item { sign: String, name: String, remark: String, is_wrong: bool },
+    /// An item of a list. `alert` is the style of a violated invariant, or of a rule that is off.
+    Item { sign: String, name: String, remark: String, alert: Option<Style> },
     /// An item that cannot be chosen now.
     Impossible { sign: String, name: String, reason: String },
 }

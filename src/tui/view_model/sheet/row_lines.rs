@@ -146,8 +146,8 @@ impl<'a> RowFormatter<'a> {
             SheetRow::KeyHint { key, label, is_next } => {
                 key_lines(theme, *key, label, *is_next, self.width)
             }
-            SheetRow::Item { sign, name, remark, is_wrong } => {
-                vec![self.item_line(sign, name, remark, *is_wrong)]
+            SheetRow::Item { sign, name, remark, alert } => {
+                vec![self.item_line(sign, name, remark, *alert)]
             }
             SheetRow::Impossible { sign, name, reason } => {
                 vec![self.impossible_line(sign, name, reason)]
@@ -187,10 +187,16 @@ impl<'a> RowFormatter<'a> {
         lines.map(|line| Line::styled(format!("{STEP_INDENT}{line}"), self.theme.text())).collect()
     }
 
-    fn item_line(&self, sign: &str, name: &str, remark: &str, is_wrong: bool) -> Line<'static> {
+    fn item_line(
+        &self,
+        sign: &str,
+        name: &str,
+        remark: &str,
+        alert: Option<Style>,
+    ) -> Line<'static> {
         let theme = self.theme;
-        let sign_style = if is_wrong { theme.lost() } else { theme.text() };
-        let name_style = if is_wrong { theme.lost() } else { theme.loud() };
+        let sign_style = alert.unwrap_or(theme.text());
+        let name_style = alert.unwrap_or(theme.loud());
         Line::from(vec![
             Span::styled(format!("{sign} "), sign_style),
             Span::styled(name.to_owned(), name_style),

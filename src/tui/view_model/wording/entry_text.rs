@@ -61,14 +61,15 @@ pub(crate) fn skip_note(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -
 fn command_width(command: Command<'_>, width: u16) -> u16 {
     let width_max = width.max(COMMAND_WIDTH_MAX);
     let key = shorten::width_of(command.key(), width_max);
-    let (rest, rest_min) = if let Command::Set { value, .. } = command {
-        let value = shorten::width_of(value, width_max);
-        (value, value.min(DISTINCT_WIDTH_MIN))
+    let value = command.value().map_or(0, |value| shorten::width_of(value, width_max));
+    let quotes = if matches!(command.key().last(), Some(b'+' | b'-')) { 2 } else { 0 };
+    let rest = shorten::width_without_operands(command) + quotes;
+    let whole = key.saturating_add(rest).saturating_add(value);
+    if whole <= width_max {
+        whole
     } else {
-        (columns(command.word()), columns(command.word()))
-    };
-    let whole = key.saturating_add(rest).saturating_add(1);
-    if whole <= width_max { whole } else { width.max(key.min(KEY_WIDTH_MIN) + 1 + rest_min) }
+        width.max(key.min(KEY_WIDTH_MIN) + rest + value.min(DISTINCT_WIDTH_MIN))
+    }
 }
 
 fn serial_text(serial: Option<Serial>) -> String {

@@ -2,6 +2,7 @@
 
 use super::shorten;
 use super::words::count;
+use crate::raft::command::SumError;
 use crate::raft::ids::NodeId;
 use crate::raft::node::{ReadBasis, ReadProof};
 use crate::raft::text::TEXT_CHARS_MAX;
@@ -57,6 +58,12 @@ pub(crate) fn wordings(
     let bare = match state {
         RequestState::Waiting(_) => text(RequestState::Waiting(None)),
         RequestState::Stuck(_) => "stuck".to_owned(),
+        RequestState::Answered(answer @ Answer { outcome: &Outcome::Sum { sum, .. }, .. }) => {
+            let outcome = &Outcome::Sum { sum, done_by: None };
+            answer_status(view, record, Answer { outcome, ..answer }, value_width)
+                .content
+                .into_owned()
+        }
         RequestState::Answered(_) => timeless.clone(),
     };
     [text(state), timeless, bare]
@@ -81,10 +88,17 @@ fn answer_status(
     value_width: u16,
 ) -> Span<'static> {
     let mut text = outcome_text(view, record, answer, value_width);
-    if *answer.outcome == Outcome::Ok && answer.ticks > 0 {
+    if answer.is_lost {
+        let brief = match answer.outcome {
+            Outcome::Sum { sum: Ok(sum), .. } => format!("ok {sum}"),
+            Outcome::Ok | Outcome::Repeated(_) => "ok".to_owned(),
+            _ => "its answer".to_owned(),
+        };
+        text = format!("{} lost: {brief}", view.theme.signs.lost);
+    } else if *answer.outcome == Outcome::Ok && answer.ticks > 0 {
         text = format!("{text} after {}", count(answer.ticks, "tick", "ticks"));
     }
-    if answer.is_stale {
+    if answer.is_stale && !answer.is_lost {
         text = format!("stale{} {text}", if text.starts_with("value") { "" } else { "," });
     }
     Span::styled(text, if answer.has_failed() { view.theme.lost() } else { view.theme.loud() })
@@ -109,6 +123,12 @@ fn outcome_text(
         Outcome::Refused(why) => refused_request_status(*why, &server),
         Outcome::Transferred(leader) => format!("{leader} took over"),
         Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
+        Outcome::Sum { sum: Ok(sum), done_by: None } => format!("ok {sum}"),
+        Outcome::Sum { sum: Ok(sum), done_by: Some(index) } => {
+            format!("ok {sum}: done by #{index}")
+        }
+        Outcome::Sum { sum: Err(SumError::NotAnInteger), .. } => "error: not an integer".to_owned(),
+        Outcome::Sum { sum: Err(SumError::Overflow), .. } => "error: overflow".to_owned(),
         Outcome::Seen { value, applied, proof } => {
             let value = match value {
                 _ if record.what.reads_whole_store() => "answered".to_owned(),

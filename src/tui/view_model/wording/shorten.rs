@@ -2,7 +2,7 @@
 //! from every other key and value in the frame.
 
 use super::words;
-use crate::raft::command::Command;
+use crate::raft::command::{Command, key_text};
 use crate::raft::ids::Index;
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::cluster::NodeView;
@@ -94,10 +94,10 @@ pub(crate) fn key(view: &View<'_>, bytes: &[u8], width: u16) -> String {
     in_frame(view, bytes, width, keep)
 }
 
-/// `x=5` or `del x`.
+/// `x=5`, `x+=5` or `del x`.
 pub(crate) fn command(view: &View<'_>, command: Command<'_>, width: u16) -> String {
     let Command::Set { key, value } = command else {
-        let key_width = width.saturating_sub(columns(command.word()) + 1);
+        let key_width = width.saturating_sub(width_without_operands(command));
         return command.in_brief(|key| text(view, key, key_width));
     };
     let room = width.saturating_sub(1);
@@ -105,8 +105,13 @@ pub(crate) fn command(view: &View<'_>, command: Command<'_>, width: u16) -> Stri
     let whole_key_width = room.saturating_sub(value_width.min(DISTINCT_WIDTH_MIN));
     let share = room.saturating_sub(value_width).max(room / 2);
     let is_whole = width_of(key, room) <= whole_key_width.min(WHOLE_KEY_WIDTH);
-    let key = text(view, key, if is_whole { whole_key_width } else { share });
+    let key = key_text(text(view, key, if is_whole { whole_key_width } else { share }));
     format!("{key}={}", text(view, value, room.saturating_sub(columns(&key))))
+}
+
+/// The columns of a command besides its key and its value.
+pub(crate) fn width_without_operands(command: Command<'_>) -> u16 {
+    columns(&command.in_brief(|_| String::new()))
 }
 
 fn in_frame(view: &View<'_>, bytes: &[u8], width: u16, keep: Keep) -> String {

@@ -54,7 +54,7 @@ fn an_undecodable_record_with_a_valid_checksum_is_damage() {
         (base().payload(&[0; 17]), DecodeKind::TooShort, 17),
         (base().payload(&[4; 17]), DecodeKind::TooShort, 17),
         (base().payload(&[5; 17]), DecodeKind::TooShort, 17),
-        (base().payload(&[6; 17]), DecodeKind::UnknownTag(6), 16),
+        (base().payload(&[7; 17]), DecodeKind::UnknownTag(7), 16),
         (base().payload(&[3; 18]), DecodeKind::TrailingBytes, 17),
         (base().payload(&[0; 30]), DecodeKind::KeyOutOfBounds(0), 17),
         (base().payload(&[0x13; 29]), DecodeKind::UnknownTag(0x13), 16),

@@ -39,6 +39,17 @@ fn a_session_command_is_prefixed_with_its_client_and_number() {
 }
 
 #[test]
+fn an_increment_has_its_key_and_a_signed_amount() {
+    let command = Command::Increment { key: b"x", by: -2 };
+    let bytes = encode_command(&command);
+    assert_eq!(bytes, hex("06 01000000 78 feffffffffffffff"));
+    assert_eq!(decode_command(&bytes), Ok(command));
+    let payload = encode_record(&entry(5, 2, &bytes));
+    assert_eq!(length_by_body(&payload), Some(payload.len()));
+    assert!((0..payload.len()).all(|cut| decode_record(&payload[..cut]).is_err()));
+}
+
+#[test]
 fn a_configuration_lists_voters_and_learners_in_order() {
     let set = |nodes: &[u64]| nodes.iter().map(|node| NodeId(*node)).collect();
     let members = Members::new(set(&[1, 3]), set(&[101]));
@@ -221,7 +232,7 @@ fn a_malformed_record_is_refused_with_the_offset_of_the_error() {
         (vec![0; 16], error(DecodeKind::TooShort, 16)),
         (tagged(4), error(DecodeKind::KeyOutOfBounds(0), 34)),
         (tagged(5), error(DecodeKind::TrailingBytes, 25)),
-        (tagged(6), error(DecodeKind::UnknownTag(6), 16)),
+        (tagged(7), error(DecodeKind::UnknownTag(7), 16)),
         (tagged(0x0f), error(DecodeKind::UnknownTag(0x0f), 16)),
         (tagged(0x11), error(DecodeKind::TrailingBytes, 29)),
         (tagged(0x13), error(DecodeKind::UnknownTag(0x13), 16)),

@@ -57,8 +57,10 @@ impl Rule<'_> {
             Fact::Sent { .. }
             | Fact::Delivered { .. }
             | Fact::Written { .. }
-            | Fact::Durable { .. } => None,
+            | Fact::Durable { .. }
+            | Fact::IncrementFailed { .. } => None,
             Fact::Repeated(_) => Some(Kind::Skip),
+            Fact::AnswerLost { .. } if event.cause != Cause::Hand => Some(Kind::Other),
             Fact::TailCut { .. } | Fact::ServerStarted => Some(Kind::Other),
             Fact::Delayed { .. }
             | Fact::Crashed { .. }
@@ -83,6 +85,9 @@ impl Rule<'_> {
             | Fact::LatencySet { .. }
             | Fact::Set(_)
             | Fact::LoadSet { .. }
+            | Fact::Resent { .. }
+            | Fact::LosingAnswer { .. }
+            | Fact::AnswerLost { .. }
             | Fact::RuleSet { .. } => Some(Kind::Action),
         }
     }

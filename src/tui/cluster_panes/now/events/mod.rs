@@ -87,8 +87,8 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         let has_cursor = row.index == visible.cursor;
         is_recent |= has_cursor || row.has_event_from(view, first_recent);
         let plain_style = if is_recent { theme.text() } else { theme.label() };
-        let style = if row.row.alarm.is_some() {
-            theme.lost().bold()
+        let style = if let Some(invariant) = row.row.alarm {
+            if invariant.is_only_a_risk() { theme.warning() } else { theme.lost() }.bold()
         } else if has_cursor {
             theme.loud().bold()
         } else {
@@ -134,7 +134,7 @@ fn draw_line(
     pen.go_to(text_column(view) + indent).text(row.lines[line_in_row].trim_start(), style);
     if is_first_line && has_rule_off(&row.step) {
         // Right-aligned, because it is not part of the sentence.
-        pen.go_to_last(RULE_OFF_WIDTH).text(" rule off ", view.theme.alarm());
+        pen.go_to_last(RULE_OFF_WIDTH).text(" rule off ", view.theme.risk());
     }
 }
 

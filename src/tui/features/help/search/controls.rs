@@ -52,7 +52,7 @@ const ESSENTIAL_KEYS: [(&str, &[(Control, &str)]); 4] = [
     (
         "Network and clients",
         &[
-            (Control::Key(BindingId::Write), "set, get or delete: x=5"),
+            (Control::Key(BindingId::Write), "write or read: x=5, x+=1"),
             (Control::Key(BindingId::Stores), "show every server's store"),
             (Control::Key(BindingId::Split), "split the network: 12|345"),
             (Control::Key(BindingId::Isolate), "cut off the selected server"),

@@ -34,6 +34,15 @@ pub fn client_line(
     let mut x = placed.put((area.x + 1, area.y), "client", Ink::Label, Part::Heading) + STATUS_GAP;
     let requests = picture.requests.iter().take(REQUESTS_MAX);
     let mut shown: Vec<_> = requests.map(|it| (it, words(it, area.width / 4))).collect();
+    // A retry beside its original reads "again". `alone` keeps the full text, in case the original does not fit.
+    let mut alone = None;
+    if let [(retry, text), (earlier, _)] = &mut shown[..]
+        && retry.retry_of == Some(earlier.id)
+    {
+        let again =
+            retry.server.map_or_else(|| "again".to_owned(), |server| format!("again at {server}"));
+        alone = Some(std::mem::replace(&mut text.request, again));
+    }
     let waiting_beside = |shown_count: usize| {
         let others = picture.requests.iter().skip(shown_count);
         let waiting = others.filter(|it| !matches!(it.state, RequestState::Answered(_)));
@@ -52,8 +61,11 @@ pub fn client_line(
     if let [(first, _), (second, _)] = shown[..] {
         let keeps_reason = wording_indexes(&shown, room(2))[0] < SHORTEST[0];
         let both_fit = line_width(&shown, SHORTEST) <= room(2).into();
-        if !(keeps_reason || (both_fit && first.server != second.server)) {
+        if !(keeps_reason || (both_fit && (first.server != second.server || alone.is_some()))) {
             shown.truncate(1);
+            if let Some(request) = alone {
+                shown[0].1.request = request;
+            }
         }
     }
     let end = x + room(shown.len());

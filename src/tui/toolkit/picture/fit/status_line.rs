@@ -64,7 +64,7 @@ pub fn status_line(picture: &Picture<'_>, rows: &Placed, theme: &Theme, area: Re
     let texts = chosen_texts(&items, area.right().saturating_sub(x));
     for (item, text) in items.iter().zip(&texts) {
         let Some(text) = text else { continue };
-        if matches!(item.ink, Ink::Grey | Ink::Alarm) {
+        if matches!(item.ink, Ink::Grey | Ink::Risk | Ink::Alarm) {
             placed.add_badge((x, area.y), item_width(text), item.ink);
         }
         x = placed.put((x + 1, area.y), *text, item.ink, Part::Notice) + 1;
@@ -108,7 +108,9 @@ fn chosen_texts(items: &[Item], room: u16) -> Vec<Option<&str>> {
     let overflows = cells(short_widths.sum::<usize>()) > room;
     let mut room = room.saturating_sub(if overflows { OVERFLOW_WIDTH } else { 0 });
     let mut order: Vec<_> = (0..items.len()).collect();
-    order.sort_by_key(|position| (items[*position].ink != Ink::Alarm, !items[*position].is_urgent));
+    order.sort_by_key(|position| {
+        (!matches!(items[*position].ink, Ink::Risk | Ink::Alarm), !items[*position].is_urgent)
+    });
     let mut texts = vec![None; items.len()];
     for takes_shortest in [true, false] {
         for &position in &order {
@@ -168,6 +170,14 @@ fn item(picture: &Picture<'_>, notice: Notice, repeats: usize) -> Option<Item> {
             let short = format!("{} off", count(repeats as u64, "rule", "rules"));
             let long = if repeats == 1 { format!("{rule} off") } else { short.clone() };
             Item::new(long, short, Ink::Warning).urgent()
+        }
+        Notice::Violation(invariant) if invariant.is_only_a_risk() => {
+            let wordings = [
+                format!("VIOLATED {invariant}: a risk"),
+                format!("VIOLATED {invariant}"),
+                "VIOLATED".to_owned(),
+            ];
+            Item::of(wordings.iter().map(String::as_str), Ink::Risk).urgent()
         }
         Notice::Violation(invariant) => {
             Item::new(format!("VIOLATED {invariant}"), "VIOLATED", Ink::Alarm).urgent()

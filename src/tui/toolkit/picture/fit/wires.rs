@@ -226,7 +226,7 @@ fn place_messages(
     }
 }
 
-/// A message that would touch a more important one is left out. It moves aside instead if that one would seem to be both.
+/// A message that would touch a more important one is left out, or moved aside if both look alike.
 fn cells_for(
     item: &WireMessage<'_>,
     wanted: Range<u16>,
