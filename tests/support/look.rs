@@ -4,6 +4,8 @@
 
 /// Stands before the selected row of a list, and beside the text of a page.
 pub const MARK: char = '▌';
+/// A message that leaves a row, and one that goes to it.
+pub const ARROWHEADS: [char; 2] = ['◄', '►'];
 
 /// The line in the heading of the pane that gets the keys.
 pub const FOCUS_RULE: char = '━';

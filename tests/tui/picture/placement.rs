@@ -2,6 +2,7 @@
 
 use super::sketch::Sketch;
 use super::{SIZES, SPLIT, WRITTEN, after, for_each_moment};
+use crate::support::look::ARROWHEADS;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::chaos;
 use granary::ids::{Index, NodeId};
@@ -66,6 +67,10 @@ fn the_plate_is_complete(row: &Row<'_>, rows: &Placed) -> Verdict {
     let term = row.term.map(|term| term.to_string());
     let shown = (text(Part::Role(row.server)), text(Part::Term(row.server)));
     require(shown == (Some(role), term.as_deref()), || format!("its plate has {shown:?}"))?;
+    if let Some(ticks) = text(Part::Timer(row.server)).and_then(|it| it.parse::<u64>().ok()) {
+        let is_true = [row.timer, row.lease].iter().flatten().any(|it| it.ticks_left == ticks);
+        require(is_true, || format!("its timer shows {ticks}"))?;
+    }
     let has_timer = text(Part::Timer(row.server)).is_some();
     let is_doubted = row.status.cut_off.is_some();
     require(has_timer || !(row.timer.is_some() || is_doubted), || "its timer is missing".into())
@@ -334,7 +339,10 @@ fn a_request_slides_towards_its_row_and_a_reply_away_from_it() {
             };
             let rows = fit::rows(drawing, Rect::new(0, 0, 120, 7));
             let mut labels = rows.labels.iter().filter(|it| matches!(it.part, Part::Message(_)));
-            labels.next().expect("a message is in flight").area.x
+            let label = labels.next().expect("a message is in flight");
+            let [leaves, arrives] = ARROWHEADS;
+            assert!(label.text.contains(if is_reply { leaves } else { arrives }), "{}", label.text);
+            label.area.x
         };
         let mut places: Vec<_> = (0..=20).map(x_at).collect();
         if is_reply {
