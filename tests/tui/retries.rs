@@ -170,7 +170,7 @@ fn a_misplaced_client_gets_the_form_of_a_numbered_command() {
     for line in ["x+=1 alice:1", "x+=1 c1", "c1:1 x+=1"] {
         assert_has(&advice(&mut window, "c", line), " c1:1");
     }
-    window.keys("c a_+=1 Enter").line("settle").keys(": retry space").sees("so it may run twice");
+    window.keys("c a_+=1 Enter").line("settle").keys(": retry space r1").sees("it may run twice");
     assert_eq!(value(&window, "a_"), "1");
 }
 

@@ -14,7 +14,7 @@ use crate::sim::play::typed_server;
 use crate::sim::play::verbs::{AMOUNT_RULE, signed_amount, verb_called, verb_named};
 use std::sync::Arc;
 
-pub(crate) const FORMS: &str = "KEY=VALUE, KEY+=N, get KEY or delete KEY";
+pub(crate) const FORMS: &str = "KEY=VALUE, KEY+=N, get KEY or del KEY";
 
 const SET_VERBS: &str = "set put write";
 const DELETE_VERBS: &str = "delete del rm remove unset";

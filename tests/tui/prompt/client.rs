@@ -114,7 +114,7 @@ fn the_preview_names_the_server_and_the_command() {
     window
         .keys("c")
         .sees("there is no leader")
-        .sees("KEY=VALUE, KEY+=N, get KEY or delete KEY")
+        .sees("KEY=VALUE, KEY+=N, get KEY or del KEY")
         .keys("Esc");
     window.line("elect s2; settle").type_at("c", "city=New York");
     window
@@ -307,7 +307,7 @@ fn a_second_command_is_never_stored_as_part_of_a_value() {
     assert_refused(
         "c",
         &[
-            ("KEYS *", "outside this prompt"),
+            ("KEYS *", "K shows all keys"),
             ("MGET a b", "get a; get b"),
             ("get city from s3", "s3 get city"),
         ],

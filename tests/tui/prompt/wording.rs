@@ -174,7 +174,7 @@ fn common_command_words_from_other_programs_work() {
 #[test]
 fn an_invalid_write_shows_examples() {
     let mut window = after(5, "elect s1; settle");
-    window.keys("c hello Enter").sees("set KEY VALUE");
+    window.keys("c hello Enter").sees("KEY=VALUE");
 }
 
 #[test]
