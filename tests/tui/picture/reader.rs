@@ -4,7 +4,9 @@
 use super::sketch::Sketch;
 use super::{SIZES, for_each_moment};
 use granary::cluster::NodeView;
+use granary::command::Command;
 use granary::ids::Index;
+use granary::log::wire::decode_command;
 use granary::node::Role;
 use granary::tui::toolkit::picture::Log;
 use granary::tui::toolkit::theme::{Palette, Theme};
@@ -177,6 +179,12 @@ fn is_true(entry: &ReadEntry, node: NodeView<'_>, known: &Log<'_>, theme: &Theme
 
 /// Whether `x=5` names a key and a value that an entry's bytes have, unless it is shortened or escaped.
 fn is_command(text: &str, bytes: &[u8]) -> bool {
+    // An amount is not stored as text.
+    if let Ok(Command::Increment { key, by }) = decode_command(bytes) {
+        let sign = if by < 0 { '-' } else { '+' };
+        let whole = format!("{}{sign}={}", String::from_utf8_lossy(key), by.unsigned_abs());
+        return text == whole || text.contains(['…', '~', '"']);
+    }
     let is_plain = |part: &&str| part.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let bytes = String::from_utf8_lossy(bytes);
     text.split('=').filter(is_plain).all(|part| bytes.contains(part))
