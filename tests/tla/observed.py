@@ -39,7 +39,7 @@ DISCARDING_EVENTS = {"implausible", "request-ignored", "promise-kept", "stranger
 TERM_ONLY_MESSAGES = {"timeout-now", "prevote-reply", "read-index", "read-index-reply"}
 
 # Requests that are answered once their entry is committed.
-LOGGED_VERBS = {"set", "del", "get", "learner", "promote", "add", "remove", "members"}
+LOGGED_VERBS = {"set", "del", "get", "incr", "learner", "promote", "add", "remove", "members"}
 
 # Stands where an event names an entry that its source does not have. No leader has term 0, so TLC refuses it.
 UNKNOWN_ENTRY = Entry(term=0, value="?")
