@@ -7,6 +7,8 @@ use crate::support::window::lessons::first_task;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::assert_is_reproduced;
 use granary::ids::NodeId;
+use granary::session::Simulation;
+use granary::session::journal::FileChange;
 use granary::tui::state::Pane;
 use granary::tui::toolkit::input::Input;
 
@@ -243,4 +245,24 @@ fn a_repeated_read_is_said_to_be_done_again() {
     window.line("elect s1; settle; submit get x from c1 1; submit x=2; settle");
     window.line("submit get x from c1 1; until s1 commit=4");
     window.sees("does the read in #4 again").misses("not apply");
+}
+
+#[test]
+fn a_session_reopens_with_a_retry_whose_name_looks_like_a_number() {
+    let play = "cluster 3; elect s1; settle; submit fee+=3 as r7; settle; note \"one\"\nretry r7 as again; note \"two\"";
+    let mut window = TestWindow::playing(play);
+    window.keys("PgDn PgDn");
+    window.app.simulation.journal.forget();
+    let Some(FileChange::Whole(text)) = window.app.simulation.take_file_change() else {
+        panic!("nothing is saved");
+    };
+    assert!(text.contains("retry r7 as again"), "{text}");
+    let mut reopened = Simulation::from_session(&text).expect("it is a session");
+    assert_eq!(reopened.finish_opening(), Ok(()), "{text}");
+    assert_eq!(reopened.view().trace_hash(), window.view().trace_hash());
+}
+
+#[test]
+fn asking_for_a_session_says_how_to_number_a_command() {
+    TestWindow::of(3).line("session alice").sees("c1:1");
 }

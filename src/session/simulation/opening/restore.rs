@@ -16,7 +16,7 @@ use crate::sim::cluster::Action;
 use crate::sim::cluster::event::EventId;
 use crate::sim::exam::Logs;
 use crate::sim::history::{Moment, ReturnMark};
-use crate::sim::play::names::NamesInUse;
+use crate::sim::play::names::{Name, NamesInUse};
 use crate::sim::play::statement::{Instruction, Statement};
 use crate::sim::play::{parse_session_line, parse_session_play, with_lf_line_ends};
 use std::collections::VecDeque;
@@ -270,9 +270,13 @@ pub(super) fn parse_statements(
     if line == END_OF_TICK {
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
-    let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
-    // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
-    // may refer to a name, so retry with the known names.
+    // Another branch may have defined the name after `as`, so first parse without that one.
+    let defined = line.rsplit_once(" as ").map(|(_, word)| word);
+    let mut names = NamesInUse::of_servers(simulation.view().node_count() as u64);
+    let words = line.split(' ').filter(|word| Some(*word) != defined);
+    for name in words.filter_map(Name::new).filter(|name| simulation.names.contains(name)) {
+        names.insert(name);
+    }
     let error = match parse_session_line(line, simulation.setup(), &names) {
         Ok(statements) => return Ok(statements),
         Err(error) => error,

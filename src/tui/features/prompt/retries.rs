@@ -12,9 +12,12 @@ pub(super) fn is_statement(line: &str) -> bool {
     drops_answer || (is_one_of(verb, "retry resend") && !client::is_explicit(line))
 }
 
-/// What to type instead of a refused line that tries to lose a client's answer.
+/// What to type instead of a refused line that tries to open a session, or to lose a client's answer.
 pub(super) fn advise(line: &str) -> Option<String> {
     let (verb, rest) = first_word(line);
+    if is_one_of(verb, "session sessions") {
+        return Some("to use a session, press c and number the command: bal+=10 c1:1".to_owned());
+    }
     let is_answer = rest.split([' ', '>']).any(|word| is_one_of(word, ANSWER_WORDS));
     let is_between_servers = rest.split([' ', '-', '>']).filter_map(node_word).count() > 1;
     (is_one_of(verb, "drop lose") && is_answer && !is_between_servers && !is_statement(line))
