@@ -184,7 +184,7 @@ fn a_lecture_begins_at_the_chapter_of_a_minute() {
     assert_eq!((frame.code, frame.err.as_str()), (0, ""));
     assert!(frame.out.contains("Now s4 crashes, and the network is healed."), "{}", frame.out);
     let second = run(&["lecture-2", "--from", "28", "--print", "--size", "80x24"]);
-    assert!(second.out.contains("Client 1 writes x=1."), "{}", second.out);
+    assert!(second.out.contains("A client adds 10 to bal."), "{}", second.out);
     let other = run(&["figure-7", "--from", "27", "--print"]);
     assert_eq!(other.code, 2);
     assert!(other.err.contains("this play has no chapters"), "{}", other.err);

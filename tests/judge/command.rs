@@ -146,7 +146,9 @@ fn a_verdict_says_that_a_change_of_voters_was_not_checked() {
         let window = run(&[&folder.path_string("run.log"), "--print", "--size", "120x40"]).out;
         (judge_in(&folder, &["run.log"]).1, judge_in(&folder, &["--json", "run.log"]).1, window)
     };
-    for rule in ["both-majorities", "joint-commits-first", "one-change-at-a-time"] {
+    for rule in
+        ["no-direct-switch", "both-majorities", "joint-commits-first", "one-change-at-a-time"]
+    {
         let (text, json, window) = verdicts(&[&format!("rules/{rule}")]);
         assert!(
             [&text, &json, &window].iter().all(|it| it.contains("The voters change")),

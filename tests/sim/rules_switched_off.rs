@@ -35,7 +35,8 @@ fn no_set_of_broken_rules_makes_a_cluster_panic() {
 #[test]
 fn no_set_of_broken_rules_makes_a_cluster_panic_under_joint_consensus() {
     let options = FuzzOptions { joint: true, ..FuzzOptions::default() };
-    let joint_rules = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
+    let joint_rules =
+        [RuleName::NoDirectSwitch, RuleName::BothMajorities, RuleName::JointCommitsFirst];
     for (seed, rule) in (0..short_or_long(60, SEEDS)).zip(joint_rules.into_iter().cycle()) {
         let case = case(seed, options);
         run(&case, some_rules(seed));

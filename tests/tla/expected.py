@@ -22,6 +22,7 @@ RULES_BEYOND_RAFT_TLA = {
     "both-majorities": ONLY_MEMBERS,
     "config-when-appended": ONLY_MEMBERS,
     "joint-commits-first": ONLY_MEMBERS,
+    "no-direct-switch": ONLY_MEMBERS,
     "one-change-at-a-time": ONLY_MEMBERS,
     "own-term-commit-before-change": ONLY_MEMBERS,
     "removed-until-committed": ONLY_MEMBERS,

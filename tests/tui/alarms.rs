@@ -312,7 +312,8 @@ fn two_leaders_of_one_term_are_shown_with_the_rule_and_the_broken_invariant() {
     window.press_until("PgDn", |it| {
         [1, 5].iter().all(|id| server_status(&it.shown(), *id) == "LEADER 2")
     });
-    window.sees("one-change-at-a-time off").sees("VIOLATED election-safety");
+    window.sees("no-direct-switch off").sees("VIOLATED election-safety");
+    assert_eq!(window.app.simulation.violations()[0].invariant.row().word, "quorums-overlap");
 }
 
 #[test]

@@ -35,7 +35,9 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
     assert_has(
         &now(&mut window),
         &[
-            "A read waits until 3 of 5 confirm that s1 still leads. s1 has 1 confirmation: its own.",
+            "A read waits: s1's store may be out of date. ✓ s1 commits an entry from its own term",
+            "✓ s1 notes its commitIndex as readIndex: 2 ► 3 of 5 must confirm that s1 leads; so far 1",
+            "· s1 applies up to readIndex, then answers",
             "[n] next",
         ],
     );
@@ -49,6 +51,10 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
         &["s2, s3, s4 and s5 send s1 a confirmation", "knew of no term after 1"],
     );
     window.keys("n").sees("value 1: as of #2").misses("stale").misses("A read waits");
+    assert_has(
+        &now(&mut window),
+        &["s1 has answered the read, after s2 and s3 confirmed it as leader."],
+    );
     assert_has(&projected(&mut window), &["answers the read of x with 1", "so it still led"]);
     window.keys("N N");
     assert_has(&projected(&mut window), &["starts a round of heartbeats"]);
@@ -57,10 +63,10 @@ fn n_stops_at_the_confirmations_of_a_read_and_at_its_answer() {
 #[test]
 fn n_stops_when_the_round_of_a_read_leaves_after_the_first_commit() {
     let mut window = after(3, "elect s1; until leader; read x");
-    assert_has(&now(&mut window), &["A read waits until s1 commits an entry from its own term."]);
+    assert_has(&now(&mut window), &["► s1 commits an entry from its own term · s1 notes"]);
     window.keys("n");
     assert_has(&projected(&mut window), &["starts a round of heartbeats"]);
-    assert_has(&now(&mut window), &["A read waits until 2 of 3 confirm"]);
+    assert_has(&now(&mut window), &["► 2 of 3 must confirm"]);
 }
 
 #[test]
@@ -75,7 +81,7 @@ fn a_read_in_a_minority_is_confirmed_once_and_goes_on_waiting() {
     window.line("release; tick 5");
     assert_has(
         &now(&mut window),
-        &["s1 acts as leader of a minority", "A read waits until 3 of 5"],
+        &["s1 acts as leader of a minority", "► 3 of 5 must confirm that s1 leads; so far 2"],
     );
 }
 
@@ -138,14 +144,14 @@ fn an_answer_without_proof_is_stale_too() {
 fn n_tells_a_read_at_a_follower_step_by_step() {
     let mut window = after(3, &format!("{STORED}; set followerreads on; read s3 x"));
     for (caption, situation) in [
+        ("it must first ask its leader s1", "► s3's request for a readIndex reaches s1"),
+        ("s1 starts a round of heartbeats", "► 2 of 3 must confirm that s1 leads"),
+        ("s2 and s3 send s1 a confirmation", "► 2 of 3 must confirm that s1 leads"),
+        ("s1 gives s3 the read index #2", "✓ s1 gives a readIndex ► the readIndex reaches s3"),
         (
-            "it must first ask its leader s1",
-            "A read at s3 waits for s1's read index. The request has yet to reach s1.",
+            "s1 gave it the read index #2",
+            "s3 has answered the read, having applied up to s1's readIndex 2.",
         ),
-        ("s1 starts a round of heartbeats", "First, 2 of 3 must confirm that s1 still leads."),
-        ("s2 and s3 send s1 a confirmation", "First, 2 of 3 must confirm that s1 still leads."),
-        ("s1 gives s3 the read index #2", "s1 has replied."),
-        ("s1 gave it the read index #2", "all servers agree"),
     ] {
         assert_has(&projected(&mut window), &[caption]);
         assert_has(&now(&mut window), &[situation]);
@@ -180,7 +186,15 @@ fn a_read_by_lease_is_one_step_and_now_says_who_has_the_lease() {
         &projected(window.line("read x")),
         &["answers the read of x with 1", "it holds a lease"],
     );
+    assert_has(
+        &now(&mut window),
+        &[
+            "s1 has answered the read by its lease. ✓ s2 and s3 replied",
+            "of its 8 ticks had passed",
+        ],
+    );
     window.line("isolate s1; tick 7; read s1 x").misses("has a lease");
+    assert_has(&now(&mut window), &["✗ s1 has no lease"]);
     assert_has(
         &why(window.keys("1")),
         &["s1 holds no lease: no majority has answered a round from the last 8 ticks"],
@@ -204,4 +218,64 @@ fn a_refused_read_at_a_follower_names_the_setting() {
     let mut window = after(3, STORED).sized(200, 50);
     window.line("read s3 x").sees("only a leader answers reads while followerreads is off");
     window.line("submit s2 x=2").sees("only a leader takes commands");
+}
+
+#[test]
+fn the_projector_has_the_checklist_too() {
+    let mut window = after(5, &format!("{STORED}; read x"));
+    assert_has(&projected(&mut window), &["► 3 of 5 must confirm that s1 leads; so far 1"]);
+}
+
+#[test]
+fn a_short_window_keeps_the_awaited_step() {
+    let mut window = after(9, &format!("{STORED}; read x")).sized(80, 22);
+    assert_has(&now(&mut window), &["► 5 of 9 must confirm"]);
+}
+
+#[test]
+fn a_row_says_that_its_clock_drifts() {
+    let mut window = after(3, &format!("{STORED}; clock s1 0.5; clock s2 3")).sized(120, 30);
+    window.sees_remark(1, "has a slow clock").sees_remark(2, "has a fast clock");
+    window.line("isolate s1").sees_remark(1, "majority; has a slow clock");
+    window.line("clock s2 0").sees_remark(2, "has a stopped clock");
+    window.line("clock all 2").misses("has a fast clock");
+    let mut window =
+        after(3, &format!("{STORED}; submit colour=teal; set lease on; tick 6; clock s1 0.5"));
+    window.keys("w").sees("slow clock");
+}
+
+#[test]
+fn w_on_a_lease_gives_the_drift_that_it_tolerates() {
+    let leased = format!("{STORED}; set lease on; tick 6");
+    for (line, margin, drift) in [
+        ("clock s2 1.2", "25% faster than s1's", None),
+        ("clock s2 1.25", "25% faster than s1's", Some("at s2")),
+        ("clock s1 0.8", "25% faster than s1's", Some("at s2 and s3")),
+        (
+            "set election 12..20; tick 6",
+            "lasts 9 ticks, and its followers refuse votes for 12",
+            None,
+        ),
+    ] {
+        let answer = why(after(3, &format!("{leased}; {line}")).keys("1"));
+        assert_has(&answer, &[margin]);
+        let named = answer.split_once("at least that large ").map(|(_, rest)| rest);
+        assert_eq!(named.is_some(), drift.is_some(), "{answer}");
+        assert!(named.unwrap_or_default().starts_with(drift.unwrap_or_default()), "{answer}");
+    }
+}
+
+#[test]
+fn the_checklist_does_not_tick_off_a_commit_that_came_after_the_round_began() {
+    let line =
+        "break reads-after-own-commit; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply
+        read s1 x; deliver s1->s2 append; deliver s2->s1 append-reply; submit y=1";
+    let mut window = after(3, &line.replace('\n', ";")).sized(120, 40);
+    assert_has(&now(&mut window), &["✗ s1 did not wait for a commit from its term"]);
+}
+
+#[test]
+fn a_lease_has_no_margin_without_its_rules() {
+    let line = format!("{STORED}; set lease on; break lease-from-sending; tick 6");
+    assert!(!why(after(3, &line).keys("1")).contains("margin"));
 }

@@ -13,7 +13,7 @@ use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
 
 /// Membership rules. Breaking one can make two majorities disjoint, or make a server count the wrong voters.
-pub(super) const MEMBERS_RULES: [Rule; 8] = [
+pub(super) const MEMBERS_RULES: [Rule; 9] = [
     Rule::OnlyVotersCount,
     Rule::ConfigWhenAppended,
     Rule::ConfigGoesWithItsEntry,
@@ -22,6 +22,7 @@ pub(super) const MEMBERS_RULES: [Rule; 8] = [
     Rule::OwnTermCommitBeforeChange,
     Rule::BothMajorities,
     Rule::JointCommitsFirst,
+    Rule::NoDirectSwitch,
 ];
 
 /// The most duplicate votes that are remembered per campaign.

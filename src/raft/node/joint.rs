@@ -16,15 +16,22 @@ use crate::raft::log::{LogPosition, Members};
 
 impl RaftNode {
     /// Proposes that `voters` replace the voters, and returns the position of `C_old,new` in the log. The node appends
-    /// `C_new` by itself, and the change is complete once that is committed.
+    /// `C_new` by itself, and the change is complete once that is committed. Without `no-direct-switch`, it appends only
+    /// `C_new`, at once.
     pub fn change_voters(
         &mut self,
         voters: NodeSet,
         effects: &mut Effects,
     ) -> Result<LogPosition, ProposeError> {
-        effects.rule_off = self.check_change_of_voters(voters)?;
-        let payload = encode_members(self.members().joined_with(voters));
-        let index = self.append_and_replicate(&payload, effects);
+        let rule_off = self.check_change_of_voters(voters)?;
+        let (members, direct_switch) =
+            self.rules.judge(|rules| membership::first_step(rules, self.members(), voters));
+        effects.rule_off = rule_off.or(direct_switch);
+        let index = self.append_and_replicate(&encode_members(members), effects);
+        if members.joint.is_none() {
+            // Without the old voters, more entries may be on a majority.
+            self.commit_after_change(effects);
+        }
         self.finish(effects);
         Ok(LogPosition { index, term: self.hard_state.term })
     }

@@ -43,7 +43,7 @@ pub enum ChangeKind {
 }
 
 impl MemberChange {
-    /// The change that leads from `before` to `after`; `None` if they are equal, or if either is joint.
+    /// The change that leads from `before` to `after`; `None` unless they differ in exactly one server, and neither is joint.
     pub fn between(before: Members, after: Members) -> Option<Self> {
         if before.joint.is_some() || after.joint.is_some() {
             return None;
@@ -57,7 +57,8 @@ impl MemberChange {
         ];
         for (kind, nodes) in differences {
             if let Some(node) = nodes.iter().next() {
-                return Some(Self { what: kind, node });
+                let change = Self { what: kind, node };
+                return (change.applied_to(before) == Ok(after)).then_some(change);
             }
         }
         None

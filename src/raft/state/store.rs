@@ -87,8 +87,8 @@ impl Store {
         reply
     }
 
-    /// The reply to a client's last command, if that was an increment. No other reply needs saving: a write's is always
-    /// the same, and a read can be repeated.
+    /// The reply to a client's last command, if that was an increment. No other reply needs saving: that to a set or a
+    /// delete is always the same, and a read can be repeated.
     pub fn saved_sum(&self, client: u64) -> Option<Sum> {
         self.sessions.as_ref()?.get(&client)?.sum
     }

@@ -160,6 +160,7 @@ rule_plays![
     "promise-survives-restart",
     "transfer-ends-lease",
     "follower-applies-first",
+    "no-direct-switch",
 ];
 
 /// The titles under which saved sessions know plays that have been renamed, and their present names.

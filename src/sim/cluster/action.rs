@@ -47,7 +47,8 @@ pub enum Action {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum RequestChoice {
-    /// The newest one. A retry prefers a command that was left without an answer, and then any command. It skips `load`.
+    /// For a dropped answer, the newest request. For a retry, the newest command that was left without an answer, or else
+    /// the newest command, or else the newest request. A retry never chooses a write of `load`.
     Newest,
     Number(RequestId),
     /// By the name that a play has given it.

@@ -48,10 +48,8 @@ impl Cluster {
             member.resume(env, effects);
         });
         for event in &outcome.events {
-            if let Fact::Node(Event::Configured { new_voters, .. }) = event.fact
-                && let Some(voters) = new_voters.0
-            {
-                self.start_missing(voters, buffer);
+            if let Fact::Node(Event::Configured { voters, new_voters, .. }) = event.fact {
+                self.start_missing(new_voters.0.unwrap_or(voters), buffer);
             }
         }
     }

@@ -124,12 +124,15 @@ impl<'a> ClusterView<'a> {
         MemberChange::between(self.members_before(entry)?, after)
     }
 
-    /// The step of a change by joint consensus that an entry is, if any.
+    /// Whether an entry is `C_old,new` or `C_new`. A direct switch of several servers has only the latter.
     pub(crate) fn joint_step(self, entry: Entry<'_>) -> Option<JointStep> {
-        if members_of(entry.payload.as_bytes())?.joint.is_some() {
+        let after = members_of(entry.payload.as_bytes())?;
+        if after.joint.is_some() {
             return Some(JointStep::Begin);
         }
-        self.members_before(entry)?.joint.map(|_| JointStep::End)
+        let before = self.members_before(entry)?;
+        (before != after && MemberChange::between(before, after).is_none())
+            .then_some(JointStep::End)
     }
 
     /// The membership before an entry. `None` if no log has the entry, or if no server knows the first members.

@@ -40,7 +40,9 @@ impl FuzzOptions {
 
     /// Whether the runs change their voters by joint consensus. Switching off one of its rules would mean nothing otherwise.
     pub fn has_joint(&self) -> bool {
-        self.joint || self.breaks_any(&[RuleName::BothMajorities, RuleName::JointCommitsFirst])
+        let rules =
+            [RuleName::NoDirectSwitch, RuleName::BothMajorities, RuleName::JointCommitsFirst];
+        self.joint || self.breaks_any(&rules)
     }
 
     /// Whether the runs have leases, because they are asked for or one of their rules is off.

@@ -50,7 +50,9 @@ impl NewestWrite {
         let (index, tick) = acknowledgement(record)?;
         let value = match record.what.without_serial() {
             Request::Set { value, .. } => Some(Arc::clone(value)),
-            _ => record.received()?.value(),
+            // With `answer-when-committed` off, the answer has no sum.
+            Request::Increment { .. } => Some(record.received()?.value()?),
+            _ => None,
         };
         Some(Self {
             index,

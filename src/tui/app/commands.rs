@@ -101,12 +101,9 @@ impl App {
         self.ui.close_overlay();
         match action {
             MenuAction::Press(key) => self.press(key),
-            MenuAction::Run(instruction) => {
-                let statement = Statement::from(instruction);
-                let text = statement_text(&statement);
-                self.run_handler(|app| {
-                    app.run_and_echo(Command::Statements(vec![statement]), &text)
-                });
+            MenuAction::Run(statements) => {
+                let text = statements.iter().map(statement_text).collect::<Vec<_>>().join("; ");
+                self.run_handler(|app| app.run_and_echo(Command::Statements(statements), &text));
             }
             MenuAction::ToggleChaos => {
                 let is_on = self.simulation.chaos().is_some();

@@ -6,6 +6,7 @@
 use crate::session::{MemoryFull, OpenError, StatementOutcome};
 use crate::sim::follow::News;
 use crate::sim::history::TravelError;
+use crate::sim::play::Instruction;
 use crate::sim::play::print::statement_text;
 use crate::tui::features::actions::no_leader;
 use crate::tui::features::stepping::message_report;
@@ -254,6 +255,10 @@ impl App {
             StatementOutcome::Note(_) => lesson::pause_for_note(self),
             StatementOutcome::Be(server) => role_play::play_as_server(self, server),
             StatementOutcome::SearchEnded(result) => find::note_result(self, &result),
+            // The line goes on, so this was only a wait.
+            StatementOutcome::Holds(statement)
+                if matches!(statement.what, Instruction::Until { .. })
+                    && self.simulation.has_requested_work() => {}
             StatementOutcome::Holds(statement)
                 if self.ui.clock.is_running() || self.simulation.servers().is_live() =>
             {

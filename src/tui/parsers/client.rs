@@ -240,7 +240,8 @@ fn increment(key: &str, amount: &str, sign: i128) -> Result<Request, String> {
     let by = signed_amount(number, sign).ok_or_else(|| format!("{AMOUNT_RULE}, as in bal+=10"))?;
     if !rest.is_empty() {
         return Err(
-            "only a client and a number may follow the amount, as in bal+=10 c1:1".to_owned()
+            "only a client (c1, c2, ...) and a number may follow the amount, as in bal+=10 c1:1"
+                .to_owned(),
         );
     }
     Ok(Request::Increment { key: key.as_bytes().into(), by })

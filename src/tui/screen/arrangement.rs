@@ -2,7 +2,7 @@
 
 use super::{presenter, reading_column};
 use crate::session::Page;
-use crate::tui::cluster_panes::{members, messages, now};
+use crate::tui::cluster_panes::{members, messages, now, time};
 use crate::tui::state::layout::{
     self, Layout, LayoutNeeds, ReadingKind, ReadingSpace, SizeClass, StoreSpace,
 };
@@ -29,7 +29,7 @@ impl View<'_> {
     pub fn arrange(&self, (width, height): (u16, u16)) -> Layout {
         // A text's height depends on its width, so the layout is computed twice.
         const UNMEASURED_TEXT: ReadingSpace = ReadingSpace::Text(0);
-        let overlay_space = match self.ui.top_pane() {
+        let mut overlay_space = match self.ui.top_pane() {
             None if self.playing_as.is_some() => ReadingSpace::Column,
             None if self.shows_welcome() => ReadingSpace::Welcome,
             None if members::sheet(self).is_some() => UNMEASURED_TEXT,
@@ -39,7 +39,6 @@ impl View<'_> {
             Some(Pane::Text | Pane::Alarm) => UNMEASURED_TEXT,
             Some(_) => ReadingSpace::Column,
         };
-        let has_text = overlay_space == UNMEASURED_TEXT;
         // An overlay must be visible, so it suspends the zoom.
         let is_zoomed = self.ui.display.is_zoomed() && self.ui.pane_in_use().is_fixed();
         let mut needs = LayoutNeeds {
@@ -49,6 +48,7 @@ impl View<'_> {
             store: self.store_space(),
             diagram: self.diagram(),
             is_diagram_chosen: self.ui.display.diagram().chosen().is_some(),
+            extra_lanes: time::extra_height(self),
             has_message_list: messages::is_wanted(self),
             reading_kind: self.reading_kind(),
             lower_height: if width < WIDTH_FOR_LOW_PANES || self.needs_tall_panes(overlay_space) {
@@ -57,6 +57,12 @@ impl View<'_> {
                 LOWER_HEIGHT_USUAL
             },
         };
+        let has_members_box = self.ui.top_pane().is_none() && overlay_space == UNMEASURED_TEXT;
+        if has_members_box && time_replaces_members((width, height), needs) {
+            overlay_space = ReadingSpace::Nothing;
+            needs.reading = overlay_space;
+        }
+        let has_text = overlay_space == UNMEASURED_TEXT;
         let mut layout = Layout::of((width, height), &needs);
         if self.shows_presenter(&layout) && self.ui.shown_answers().is_none() && !is_zoomed {
             return self.arrange_presenter(layout.area.as_size().into(), needs);
@@ -81,6 +87,7 @@ impl View<'_> {
             self.place_rpc(&mut layout, &needs);
         } else if has_situation && !is_zoomed {
             layout.make_room_for_summary(now::summary::height(layout.completions.width));
+            now::summary::make_room_for_checklist(self, &mut layout);
         }
         layout
     }
@@ -177,4 +184,13 @@ impl View<'_> {
         layout.reading_area = Some(answers);
         layout.completions = answers;
     }
+}
+
+/// Whether the user has chosen Time, and it has room for the configurations once the Members box is left out.
+fn time_replaces_members(size: (u16, u16), needs: LayoutNeeds) -> bool {
+    let lanes = needs.servers + usize::from(needs.extra_lanes);
+    let without_box = LayoutNeeds { reading: ReadingSpace::Nothing, ..needs };
+    needs.is_diagram_chosen
+        && needs.extra_lanes > 0
+        && usize::from(Layout::of(size, &without_box).inner(Pane::Time).height) > lanes
 }

@@ -120,7 +120,7 @@ impl<'a> View<'a> {
         if self.shows().viewpoint.is_some() || !self.shows().explanations {
             return None;
         }
-        // An old and a new row cannot show changes that overlap, as those of Figure 10 do.
+        // An old and a new row cannot show changes that overlap.
         let may_overlap = !self.cluster.rules().is_on(RuleName::OneChangeAtATime);
         let two_leaders = self.two_leaders();
         if may_overlap || two_leaders.is_some() {

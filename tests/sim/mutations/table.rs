@@ -93,6 +93,7 @@ pub const MUTATIONS: &[Mutation] = &[
     row("M56", "removed-until-committed", &["L1"], 0),
     row("M62", "both-majorities", &["commit-quorum", "elected-by-quorum"], 50),
     row("M63", "joint-commits-first", &["quorums-overlap"], 20),
+    row("M68", "no-direct-switch", &["quorums-overlap"], 20),
     // A client seldom reads in the few ticks in which these three allow a stale answer. `super::reads` finds them without one.
     row("M64", "lease-from-sending", &["linearizable"], 0),
     row("M65", "promise-survives-restart", &["linearizable"], 0),

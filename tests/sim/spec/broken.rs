@@ -26,7 +26,9 @@ pub struct Tally {
 /// The runs in which a rule has an effect.
 pub fn changes_for(rule: RuleName) -> Changes {
     match rule {
-        RuleName::BothMajorities | RuleName::JointCommitsFirst => Changes::Joint,
+        RuleName::NoDirectSwitch | RuleName::BothMajorities | RuleName::JointCommitsFirst => {
+            Changes::Joint
+        }
         _ if features::RULES.contains(&rule) => Changes::Features,
         _ => Changes::OneServer,
     }

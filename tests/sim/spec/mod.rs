@@ -167,7 +167,7 @@ fn runs_without_pipelining_and_any_one_rule_are_rejected_where_they_first_go_wro
 /// The short form of the two tests above may skip these rules.
 #[test]
 fn runs_without_a_rule_of_joint_consensus_are_rejected_where_they_first_go_wrong() {
-    let names = [RuleName::BothMajorities, RuleName::JointCommitsFirst];
+    let names = [RuleName::NoDirectSwitch, RuleName::BothMajorities, RuleName::JointCommitsFirst];
     assert_broken_rules_are_rejected(Rules::ALL, names.into_iter());
 }
 

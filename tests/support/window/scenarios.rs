@@ -111,6 +111,7 @@ pub fn plain_layout(size: (u16, u16), servers: usize, reading: ReadingSpace) -> 
         store: StoreSpace::SideColumn,
         diagram: has_time.then_some(Pane::Time),
         is_diagram_chosen: true,
+        extra_lanes: 0,
         has_message_list: false,
         reading_kind: ReadingKind::Other,
         lower_height: 9,

@@ -340,10 +340,9 @@ fn an_alarm_that_the_play_expects_and_explains_needs_no_key() {
     let expected = "title \"Two leaders\"\ncluster 3\nset election off\nset noop off\nnote \"one\"\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\n\
         expect violation election-safety\nexpect violation vote-once\n";
-    TestWindow::playing(expected)
-        .keys("PgDn PgDn")
-        .sees_marked("two")
-        .sees("VIOLATED election-safety");
+    let mut window = TestWindow::playing(expected);
+    window.keys("PgDn PgDn").sees_marked("two").sees("VIOLATED election-safety");
+    assert_eq!(window.app.simulation.violations()[0].invariant.row().word, "vote-once");
     // The alarm opens if no text follows it, or if the play does not expect it.
     let at_end = expected.replace("note \"two\"\n", "");
     TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a server casts");
@@ -480,6 +479,7 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
     window.keys("PgDn PgDn").sees("vote-once").misses_marked("two").keys("PgDn");
     window.press_until("PgDn", |it| !it.app.ui.alarm.is_open());
     window.sees_marked("two").sees("VIOLATED election-safety");
+    assert_eq!(window.app.simulation.violations()[0].invariant.row().word, "vote-once");
     let two = window.view().trace_hash();
     window
         .keys("PgDn")

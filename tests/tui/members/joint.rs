@@ -8,6 +8,7 @@ use granary::cluster::NodeView;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
 use granary::tui::state::Pane;
+use granary::tui::toolkit::theme::UNICODE;
 
 /// s1 has appended `C_old,new` for s3, s4 and s5, and only the old voters have it.
 const STUCK: &str = "elect s1; settle; members s3 s4 s5 as change; crash s4 s5; settle";
@@ -48,9 +49,11 @@ fn the_menu_and_n_take_three_servers_to_five() {
 fn the_menu_and_n_replace_the_leader() {
     let mut window = elected_by_hand();
     choose_from_menu(&mut window, "replace it with a new server");
-    window.sees("members s2 s3 s4");
-    next_until_committed(&mut window, 2);
+    window.sees("members s2 s3 s4").assert_status(4, "follower 1 learner");
+    let newcomer = window.view().node(NodeId(4)).expect("s4");
+    assert_eq!(newcomer.members().learners.listed(), "s4", "it has caught up as a learner");
     next_until_committed(&mut window, 3);
+    next_until_committed(&mut window, 4);
     window.sees("steps down");
     assert_eq!(window.view().node(NodeId(1)).and_then(NodeView::role), Some(Role::Follower));
     window.press_until("n", |it| it.view().leader().is_some());
@@ -135,9 +138,11 @@ fn a_server_with_a_majority_of_one_set_is_not_called_a_minority() {
 }
 
 #[test]
-fn the_projector_shows_rows_in_figure_10_only_for_the_two_leaders() {
+fn the_projector_counts_the_direct_switch_of_figure_10_and_then_the_two_leaders() {
     let mut window = TestWindow::shipped("figure-10");
-    window.keys("V").press_until("n", |it| it.misses("Copies of").is_at_end_of_play());
+    window.keys("V").press_until("n", |it| it.shown().contains("Copies of C_new"));
+    window.sees("1 of 3, ignored").sees("3 of 5, needs 3");
+    window.press_until("n", |it| it.misses("was not added").is_at_end_of_play());
     window.sees("s1's").sees("s5's").sees("2 of 3").sees("3 of 5");
 }
 
@@ -173,4 +178,88 @@ fn a_win_under_joint_consensus_is_explained_by_both_majorities() {
     let mut window = after(3, "elect s1; settle; members s3 s4 s5; tick; crash s1").sized(120, 30);
     window.keys("V").press_until("n", |it| it.view().leader().is_some());
     window.sees("because it has a majority of each set: old 2 of 3").misses("votes is a majority");
+}
+
+#[test]
+fn no_commit_waits_for_a_replacement() {
+    let mut window = after(3, "elect s1; settle");
+    window.line("repeat 300: submit city=Oslo").line("settle; crash s3").keys("3");
+    choose_from_menu(&mut window, "replace it with a new server")
+        .misses("Commits wait")
+        .misses("holds:");
+    window.line("submit city=Bern as write; tick 2; expect write = ok");
+    window.sees("holds: expect write = ok").line("settle");
+    assert_eq!(window.view().members().voters.listed(), "s1 s2 s4");
+}
+
+#[test]
+fn the_members_box_says_when_commits_wait_for_newcomers() {
+    let stored = "elect s1; settle; submit city=Oslo; settle";
+    for (line, text) in
+        [("members s1 s4 s5", "s4 and s5 are behind"), ("crash s3; add s4", "s4 is behind")]
+    {
+        let mut window = after(3, &format!("{stored}; {line}")).sized(200, 50);
+        window.sees(&format!("Commits wait until newcomers catch up: {text}"));
+    }
+    let mut window = after(3, &format!("{stored}; members s1 s4 s5")).sized(120, 40);
+    window.keys("v").press_until("v", |it| it.layout().place(Pane::Time).is_some());
+    window.misses("─ Members ─").sees("Commits wait until newcomers catch up");
+    for line in [
+        "members s1 s2 s3 s4 s5",
+        "learner s4; settle; members s1 s4 s5",
+        "members s1 s4 s5; crash s4 s5",
+    ] {
+        let mut window = after(3, &format!("{stored}; {line}")).sized(200, 50);
+        window.sees("Committing it takes 2 of the old voters and").misses("Commits wait");
+    }
+}
+
+/// What Time draws for `C_new`, `C_old,new` and `C_old`, with `=` for a solid stretch and `-` for a dashed one.
+fn configuration_lanes(window: &mut TestWindow) -> [String; 3] {
+    let (area, frame) = (window.layout().inner(Pane::Time), window.frame());
+    let mut rows = area.rows();
+    ["C_new", "C_old,new", "C_old"].map(|name| {
+        let row = rows.next().expect("Time has three lines");
+        let text: String = row.positions().map(|it| frame[it].symbol()).collect();
+        let rest = text.trim().strip_prefix(name).unwrap_or_else(|| panic!("{name}: {text}"));
+        let (lane, state) = rest.split_once('│').expect("the line for now");
+        let [solid, dashed, _] = UNICODE.lanes;
+        let mut signs: Vec<_> =
+            lane.trim().replace(solid, "=").replace(dashed, "-").chars().collect();
+        signs.dedup();
+        format!("{}|{state}", String::from_iter(signs))
+    })
+}
+
+#[test]
+fn time_draws_a_change_as_figure_11_does() {
+    for (width, height) in [(80, 24), (120, 40), (200, 50)] {
+        let mut window = after(3, "elect s1; settle; members s1 s2 s3 s4").sized(width, height);
+        window.keys("v").press_until("v", |it| it.layout().place(Pane::Time).is_some());
+        window.line("tick 1");
+        assert_eq!(configuration_lanes(&mut window), ["|", "-|appended", "=|committed"]);
+        window.line("until s1 commit=2; tick 1");
+        assert_eq!(configuration_lanes(&mut window), ["-|appended", "-=|committed", "=|"]);
+        window.line("tick 3");
+        assert_eq!(configuration_lanes(&mut window), ["-=|committed", "-=|", "=|"]);
+        window.line("remove s4; tick 8; snapshot all");
+        assert!(!pane_text(&mut window, Pane::Time).contains("C_old"), "{}", window.shown());
+    }
+}
+
+#[test]
+fn time_ends_the_line_of_an_abandoned_change() {
+    for (line, lane) in [
+        ("members s1 s2 at s1; tick 2; elect s2; tick 6", "-×|"),
+        ("elect s2; settle; members s1 s2 at s1; tick 2; heal; tick 4", "×|"),
+    ] {
+        let mut window = after(3, &format!("elect s1; settle; isolate s1; {line}")).sized(120, 40);
+        window.keys("v").press_until("v", |it| it.layout().place(Pane::Time).is_some());
+        assert_eq!(configuration_lanes(&mut window), ["|", lane, "=|committed"]);
+    }
+}
+
+#[test]
+fn the_members_box_stays_if_time_has_no_room_for_the_configurations() {
+    after(7, "elect s1; settle; members s1 s2 s3 s8 s9; tick").keys("v v").sees("─ Members ─");
 }

@@ -19,7 +19,7 @@ fn joint_needs_both_sets_and_c_new_only_the_new() {
     let mut window = elected(3, false);
     window.line("members s2 s4 s5").sees("─ Members ─ copies of C_old,new (#2)");
     window.sees("old 1 of 3, needs 2  s1 s2 s3").sees("new 0 of 3, needs 2     s2    s4 s5");
-    window.sees("Committing it takes 2 of the old voters and 2 of the new.");
+    window.sees("Commits wait until newcomers catch up: s4 and s5 are behind.");
     window.press_until("n", |it| it.shown().contains("copies of C_new (#3)"));
     window.sees("old 1 of 3, ignored").sees("new 0 of 3, needs 2");
     window.sees("C_new is already in force. Committing it takes 2 of the new voters.");

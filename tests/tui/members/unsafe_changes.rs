@@ -15,7 +15,7 @@ fn guesses_lead_to_the_steps_of_figure_10() {
     {
         elected(4, false).sized(200, 40).line(line).sees("`help figure 10`");
     }
-    elected(4, false).line("set joint off").sees("break one-change-at-a-time");
+    elected(4, false).line("set joint off").sees("break no-direct-switch");
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn the_steps_in_the_help_give_two_leaders() {
     let help =
         window.line("help figure 10").shown().split_whitespace().collect::<Vec<_>>().join(" ");
     let mut window = elected(3, false);
-    for line in ["break one-change-at-a-time", "add s4; add s5"] {
+    for line in ["break no-direct-switch", "members s1 s2 s3 s4 s5"] {
         assert!(help.contains(line), "{help}");
         window.line(line);
     }
@@ -68,4 +68,22 @@ fn the_projector_stays_at_an_alarm_and_keeps_the_warnings() {
         let top = top_line(&mut window);
         assert!(top.contains("both-majorities off") && top.contains("VIOLATED"), "{top}");
     }
+}
+
+#[test]
+fn a_direct_switch_is_one_entry_that_only_the_new_voters_commit() {
+    let mut window = after(3, "elect s2; settle; break no-direct-switch").sized(120, 40);
+    window.line("cut s2 s1; cut s2 s3; members s2 s4 s5").keys("Enter");
+    assert!(super::has_entry(&mut window, 2, "C_new"), "{}", window.shown());
+    window.sees("old 1 of 3, ignored").sees("new 1 of 3, needs 2").misses("+s4");
+    window.line("settle; expect s2 log=[1n 1c] commit=2 voters={s2 s4 s5} and s1 len=1");
+    window.sees("members s2 s4 s5  ok");
+}
+
+#[test]
+fn a_direct_switch_at_a_paused_leader_starts_the_new_servers() {
+    let line = "elect s1; settle; break no-direct-switch; pause s1; members s1 s2 s3 s4 at s1";
+    let mut window = after(3, line);
+    assert_eq!(window.view().node_count(), 3);
+    window.line("resume s1; settle").assert_status(4, "follower 1");
 }

@@ -183,7 +183,9 @@ fn is_command(text: &str, bytes: &[u8]) -> bool {
     if let Ok(Command::Increment { key, by }) = decode_command(bytes) {
         let sign = if by < 0 { '-' } else { '+' };
         let whole = format!("{}{sign}={}", String::from_utf8_lossy(key), by.unsigned_abs());
-        return text == whole || text.contains(['…', '~', '"']);
+        let unquoted = text.replace('"', "");
+        let parts: Vec<_> = unquoted.split(['…', '~']).collect();
+        return unquoted == whole || (parts.len() > 1 && parts.iter().all(|it| whole.contains(it)));
     }
     let is_plain = |part: &&str| part.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let bytes = String::from_utf8_lossy(bytes);

@@ -199,7 +199,7 @@ fn writes_are_accepted_in_the_syntax_of_other_stores() {
 
 #[test]
 fn a_command_word_typed_after_c_is_not_taken_for_a_store_key() {
-    let mut window = TestWindow::of(3);
+    let mut window = TestWindow::of(3).sized(100, 36);
     window.line("elect s1; settle").keys("c set x 5 Enter c get x Enter");
     window.sees("is asked to get x").misses("get=x");
     window.keys("c read x Enter").sees("is asked to read x");

@@ -51,7 +51,7 @@ pub struct FuzzArgs {
     no_pipeline: bool,
     /// Also change the voters by joint consensus
     ///
-    /// The runs then use `members`. Switching off both-majorities or joint-commits-first implies this option.
+    /// The runs then use `members`. Switching off no-direct-switch, both-majorities or joint-commits-first implies this option.
     #[arg(long)]
     joint: bool,
     /// Also read by lease, without clock faults

@@ -29,6 +29,12 @@ pub fn may_change(rules: Rules, facts: ChangeFacts) -> Result<(), ChangeDenial> 
     Ok(())
 }
 
+/// The configuration with which a leader begins to replace its voters (`no-direct-switch`).
+pub fn first_step(rules: Rules, members: Members, voters: NodeSet) -> Members {
+    let joint = members.joined_with(voters);
+    if rules.is_on(RuleName::NoDirectSwitch) { joint } else { Members::new(voters, joint.learners) }
+}
+
 /// Whether a leader whose latest configuration is `C_old,new` appends `C_new` now (`joint-commits-first`,
 /// `own-term-commit-before-change`).
 pub fn may_leave_joint(rules: Rules, facts: ChangeFacts) -> bool {

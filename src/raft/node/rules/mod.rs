@@ -164,6 +164,8 @@ table! {
     TransferEndsLease("transfer-ends-lease", "No lease after handing over", "diss. 6.4.1", "linearizable", "it has told another server to take over"),
     /// A follower answers a read only once it has applied the log up to the leader's read index.
     FollowerAppliesFirst("follower-applies-first", "A follower applies up to the read index first", "diss. 6.4", "linearizable", "it has not applied the log up to the read index"),
+    /// A leader never switches straight from the old voters to any new ones: it appends `C_old,new` first.
+    NoDirectSwitch("no-direct-switch", "C_old,new comes before C_new", "§6, Fig. 10", "quorums-overlap", "no C_old,new comes before the new voters"),
 }
 
 const _: () = assert!(

@@ -1,8 +1,9 @@
 //! Derives the time diagram's data from events: role changes and notable messages.
 
 use super::branches::{Branches, Dated};
-use crate::raft::ids::{NodeId, Term, Tick};
-use crate::raft::node::event::CommitCause;
+use crate::raft::ids::{Index, NodeId, Term, Tick};
+use crate::raft::log::LogPosition;
+use crate::raft::node::event::{CommitCause, IfJoint, JointStep, MembersCause};
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::Setup;
@@ -57,8 +58,16 @@ pub struct Mark {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MarkKind {
-    /// This leader found that a majority has an entry.
-    Commit(NodeId),
+    /// A leader found that a majority has the entries after `from`, up to `to`.
+    Commit {
+        leader: NodeId,
+        from: Index,
+        to: Index,
+    },
+    /// A leader appended `C_old,new` or `C_new`.
+    Configuration(JointStep, LogPosition),
+    /// A leader adopted the members of an entry that it had appended, whatever the kind of change.
+    Reconfigured,
     /// This server started from its disk.
     Restart(NodeId),
     /// A non-routine message was sent, such as a vote request, a vote reply, or an append with entries.
@@ -238,9 +247,13 @@ fn pause_change(event: &ClusterEvent) -> Option<PauseChange> {
 fn mark_kind(event: &ClusterEvent) -> Option<MarkKind> {
     let is_intervention = event.cause == Cause::Hand;
     Some(match &event.fact {
-        Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
-            MarkKind::Commit(event.node?)
+        &Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, from, to }) => {
+            MarkKind::Commit { leader: event.node?, from, to }
         }
+        &Fact::Node(Event::Appended { joint: IfJoint(Some(step)), last: index, term, .. }) => {
+            MarkKind::Configuration(step, LogPosition { index, term })
+        }
+        Fact::Node(Event::Configured { why: MembersCause::Appended, .. }) => MarkKind::Reconfigured,
         Fact::Restarted { .. } => MarkKind::Restart(event.node?),
         Fact::Sent { number, to, term, brief } if !brief.kind().is_routine() => {
             MarkKind::Sent { number: *number, from: event.node?, to: *to, term: *term }

@@ -58,7 +58,7 @@ impl<'a> Facts<'a> {
             (Some(JointStep::Begin), joint.old, joint.new)
         } else {
             let before = self.view.members_before(entry?)?;
-            (before.joint.map(|_| JointStep::End), before.old_voters(), members.voters)
+            (self.view.joint_step(entry?), before.old_voters(), members.voters)
         };
         Some(Change { server, index, entry, step, old, new, learners: members.learners })
     }
@@ -110,6 +110,20 @@ impl<'a> Facts<'a> {
             tallies.push(tally);
         }
         tallies
+    }
+
+    /// The new voters that lack the entries before the change, if its leader reaches no quorum without them.
+    pub(crate) fn awaited_newcomers(&self, change: Change<'_>) -> Option<NodeSet> {
+        let Change { server: leader, index, old, new, .. } = change;
+        let reached = self.reached(leader);
+        let term = leader.log().term_at(index.prev());
+        let is_behind = |node: NodeView<'_>| {
+            node.log().base().index < index.prev() && node.log().term_at(index.prev()) != term
+        };
+        let newcomers = new.difference(old).intersection(reached.counted());
+        let behind = self.servers_where(is_behind).intersection(newcomers);
+        let others = reached.of(reached.counted().difference(behind));
+        (reached.is_enough() && !others.is_enough()).then_some(behind)
     }
 
     /// The votes of two leaders of one term, if they won majorities that share no server, as in Figure 10.

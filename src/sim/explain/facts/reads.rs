@@ -14,7 +14,7 @@ const READS_SEARCHED_MAX: usize = 64;
 /// What a read waits for.
 #[derive(Clone, Copy)]
 pub(crate) enum ReadWait {
-    AtLeader(LeaderWait),
+    AtLeader(NodeId, LeaderWait),
     /// A follower waits for its leader's read index.
     Index {
         follower: NodeId,
@@ -24,6 +24,7 @@ pub(crate) enum ReadWait {
     /// A follower has yet to apply the log up to the read index.
     Apply {
         follower: NodeId,
+        leader: NodeId,
         index: Index,
     },
 }
@@ -32,9 +33,9 @@ pub(crate) enum ReadWait {
 #[derive(Clone, Copy)]
 pub(crate) enum LeaderWait {
     /// Its first commit. `needs_write` if its log has no entry from its own term.
-    OwnTerm { leader: NodeId, needs_write: bool },
+    OwnTerm { needs_write: bool },
     /// A majority's replies to a round of heartbeats.
-    Round(Tally),
+    Round { replies: Tally, read_index: Index },
 }
 
 /// How far a request for a read index has got.
@@ -42,7 +43,9 @@ pub(crate) enum LeaderWait {
 pub(crate) enum IndexStage {
     Asking,
     AtLeader(LeaderWait),
-    Replying,
+    Replying {
+        is_granted: bool,
+    },
     /// A message was lost, or the leader has forgotten the request.
     Lost,
 }
@@ -58,18 +61,20 @@ impl<'a> Facts<'a> {
             ReadHold::Index { leader } => {
                 ReadWait::Index { follower, leader, stage: self.index_stage(leader, request) }
             }
-            ReadHold::Apply { index, .. } => ReadWait::Apply { follower, index },
-            hold => ReadWait::AtLeader(self.leader_wait(node, hold)?),
+            ReadHold::Apply { leader, index, .. } => ReadWait::Apply { follower, leader, index },
+            hold => ReadWait::AtLeader(node.id(), self.leader_wait(node, hold)?),
         })
     }
 
     fn leader_wait(&self, leader: NodeView<'_>, hold: ReadHold) -> Option<LeaderWait> {
         match hold {
-            ReadHold::OwnTerm { term, .. } => Some(LeaderWait::OwnTerm {
-                leader: leader.id(),
-                needs_write: leader.log().last().term < term,
+            ReadHold::OwnTerm { term, .. } => {
+                Some(LeaderWait::OwnTerm { needs_write: leader.log().last().term < term })
+            }
+            ReadHold::Round { round, commit } => Some(LeaderWait::Round {
+                replies: self.replies(leader, round)?,
+                read_index: commit,
             }),
-            ReadHold::Round { round, .. } => self.replies(leader, round).map(LeaderWait::Round),
             ReadHold::Index { .. } | ReadHold::Apply { .. } => None,
         }
     }
@@ -83,10 +88,12 @@ impl<'a> Facts<'a> {
             .view
             .node(leader)
             .and_then(|it| self.leader_wait(it, it.raft()?.read_index_hold(read)?));
-        if messages()
-            .any(|it| matches!(it, Message::ReadIndexReply { request, .. } if *request == read))
-        {
-            IndexStage::Replying
+        let reply = messages().find_map(|it| match it {
+            Message::ReadIndexReply { request, grant } if *request == read => Some(grant),
+            _ => None,
+        });
+        if let Some(grant) = reply {
+            IndexStage::Replying { is_granted: grant.is_some() }
         } else if let Some(wait) = at_leader {
             IndexStage::AtLeader(wait)
         } else if messages()

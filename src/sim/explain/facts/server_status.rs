@@ -134,8 +134,11 @@ impl Facts<'_> {
     /// Whether a server was never added, or its addition was overwritten before it was committed.
     pub(crate) fn is_not_added(&self, id: NodeId) -> bool {
         let latest = self.reach.members().all();
+        // With a rule off, an older leader may still commit the addition, as in Figure 10.
+        let has_other_leader = || self.leaders().any(|leader| leader.members().all().contains(id));
         !latest.is_empty()
             && !latest.contains(id)
+            && (self.view.rules().all_hold() || !has_other_leader())
             && !self.view.was_removed(id)
             && !self.is_member_in_any_committed_log(id)
     }

@@ -15,7 +15,7 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::reads::{IndexStage, reads_held_by};
 use crate::sim::explain::wording::explain_in;
-use crate::sim::explain::wording::reads::missing_lease;
+use crate::sim::explain::wording::reads::{describe_lease_margin, missing_lease};
 
 const HELD_MESSAGES_MAX: usize = 4;
 
@@ -51,6 +51,9 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
             latency::add_round_trip(cx, id, answer);
             if node.reads().next().is_none() {
                 explain_missing_lease(node, answer);
+            }
+            for text in describe_lease_margin(&cx.facts, node) {
+                answer.add_reason(text);
             }
         }
         Role::Candidate | Role::PreCandidate => {
@@ -340,7 +343,7 @@ fn explain_index_stage(
 ) {
     let reason = match cx.facts.index_stage(leader, request) {
         IndexStage::Asking => format!("its request has yet to reach {leader}"),
-        IndexStage::Replying => format!("{leader}'s reply has yet to reach {follower}"),
+        IndexStage::Replying { .. } => format!("{leader}'s reply has yet to reach {follower}"),
         IndexStage::Lost => {
             let cause = format!("a message was lost or {leader} has forgotten the request");
             format!("no reply will come: {cause}, and {follower} does not ask again")

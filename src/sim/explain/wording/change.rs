@@ -120,7 +120,8 @@ fn describe_uncommitted<'a>(
         Some(own) if own.index == index && facts.copies(own, Some(leader)).is_enough() => {
             format!("It has enough copies, but {id} must hear of them first.")
         }
-        Some(own) if own.index == index => format!("Committing it takes {quorum}."),
+        Some(own) if own.index == index => describe_newcomers(facts, change)
+            .unwrap_or_else(|| format!("Committing it takes {quorum}.")),
         Some(own) => format!("Committing it takes #{} on {quorum}.", own.index),
         None => format!(
             "It is from term {}, so {id} can commit it only with an entry from term {} (§5.4.2), and waits for a write.",
@@ -130,6 +131,13 @@ fn describe_uncommitted<'a>(
     };
     let outgoing = describe_outgoing(facts, change).unwrap_or_default();
     format!("{} is {in_force}. {requirement}{outgoing}", subject(step))
+}
+
+/// Says that a leader's commits wait for new voters, if they do.
+pub(crate) fn describe_newcomers(facts: &Facts<'_>, change: Change<'_>) -> Option<String> {
+    let newcomers = facts.awaited_newcomers(change)?;
+    let is = if newcomers.len() == 1 { "is" } else { "are" };
+    Some(format!("Commits wait until newcomers catch up: {} {is} behind.", joined(newcomers)))
 }
 
 /// `2 of the 3 voters`, or `2 of the old voters and 3 of the new`.

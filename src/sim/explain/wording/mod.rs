@@ -13,6 +13,7 @@ pub(crate) mod disk_write;
 pub(super) mod latency;
 pub(crate) mod names;
 pub(crate) mod processes;
+pub(crate) mod read_steps;
 pub(crate) mod reads;
 mod refusals;
 pub(crate) mod removed;

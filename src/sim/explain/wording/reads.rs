@@ -1,15 +1,22 @@
-//! Sentences about reads: what one waits for, who would answer it by a lease, and why a leader has none.
+//! Places a read's sentence in the summary, and describes leases.
 
-use crate::raft::node::event::words::{count, ticks};
-use crate::raft::node::{NoLease, RuleName, Tally};
+use super::read_steps::ReadReport;
+use crate::raft::node::event::words::{joined, ticks};
+use crate::raft::node::rules::reads::LEASE_RULES;
+use crate::raft::node::{NoLease, RuleName};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::Facts;
-use crate::sim::explain::facts::reads::{IndexStage, LeaderWait, ReadWait, TooSlowForLease};
+use crate::sim::explain::facts::reads::TooSlowForLease;
 use crate::sim::explain::facts::situation::{LeaderNews, Situation};
 
 /// Adds the sentences about reads to those about the situation. They replace those that matter less.
-pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: &mut Vec<String>) {
-    if let Some(wait) = facts.read_wait() {
+pub(super) fn add_reads(
+    facts: &Facts<'_>,
+    situation: Situation<'_>,
+    read: Option<&ReadReport>,
+    sentences: &mut Vec<String>,
+) {
+    if let Some(read) = read {
         match situation {
             Situation::Led { .. }
             | Situation::Repaired(_)
@@ -20,7 +27,7 @@ pub(super) fn add_reads(facts: &Facts<'_>, situation: Situation<'_>, sentences: 
             Situation::Candidate { .. } | Situation::Rivals { .. } => {}
             _ => sentences.truncate(1),
         }
-        sentences.extend(describe_wait(wait));
+        sentences.push(read.sentence.clone());
     } else if let Some(problem) = describe_lease_problem(facts) {
         sentences.truncate(usize::from(!matches!(situation, Situation::Led { .. })));
         sentences.push(problem);
@@ -48,54 +55,34 @@ pub(crate) fn describe_lease_problem(facts: &Facts<'_>) -> Option<String> {
     ))
 }
 
-fn describe_wait(wait: ReadWait) -> Vec<String> {
-    match wait {
-        ReadWait::AtLeader(LeaderWait::OwnTerm { leader, needs_write }) => vec![
-            format!("A read waits until {leader} commits an entry from its own term."),
-            if needs_write {
-                "That takes a new write.".to_owned()
-            } else {
-                format!("Until then, {leader} may be behind.")
-            },
-        ],
-        ReadWait::AtLeader(LeaderWait::Round(replies)) => {
-            let leader = replies.server();
-            let confirmations =
-                count(replies.counted().len() as u64, "confirmation", "confirmations");
-            let own = if replies.counted().iter().eq([leader]) { ": its own" } else { "" };
-            vec![
-                format!(
-                    "A read waits until {} confirm that {leader} still leads.",
-                    majority(replies)
-                ),
-                format!("{leader} has {confirmations}{own}."),
-            ]
-        }
-        ReadWait::Index { follower, leader, stage } => vec![
-            format!("A read at {follower} waits for {leader}'s read index."),
-            match stage {
-                IndexStage::Asking => format!("The request has yet to reach {leader}."),
-                IndexStage::AtLeader(LeaderWait::OwnTerm { .. }) => {
-                    format!("First, {leader} must commit an entry from its own term.")
-                }
-                IndexStage::AtLeader(LeaderWait::Round(replies)) => {
-                    format!("First, {} must confirm that {leader} still leads.", majority(replies))
-                }
-                IndexStage::Replying => format!("{leader} has replied."),
-                IndexStage::Lost => "No reply will come.".to_owned(),
-            },
-        ],
-        ReadWait::Apply { follower, index } => {
-            vec![format!("A read waits until {follower} has applied #{index}, its read index.")]
-        }
+/// How much drift a leader's lease tolerates, and which voters' clocks use that up. Empty if it holds none, has no
+/// followers, or lacks a rule on which the margin rests.
+pub(crate) fn describe_lease_margin(facts: &Facts<'_>, leader: NodeView<'_>) -> Vec<String> {
+    let has_margin = LEASE_RULES.iter().all(|rule| facts.view.rules().is_on(*rule))
+        && leader.members().voters.iter().any(|voter| voter != leader.id());
+    let Some(raft) = leader.raft().filter(|it| has_margin && it.lease().is_some()) else {
+        return Vec::new();
+    };
+    let (id, lease, promise) =
+        (leader.id(), raft.settings().lease_ticks(), raft.settings().election_ticks_min());
+    let percent = (u128::from(promise - lease) * 100).div_ceil(lease.into());
+    let mut reasons = vec![format!(
+        "{id}'s lease lasts {}, and its followers refuse votes for {promise}: a drift uses up that margin if their clocks run {percent}% faster than {id}'s",
+        ticks(lease)
+    )];
+    let fast = facts.servers_where(|node| {
+        let times =
+            |node: NodeView<'_>, ticks: u64| u128::from(node.clock_rate()) * u128::from(ticks);
+        node.is_running() && node.clock_rate() > 0 && times(node, lease) >= times(leader, promise)
+    });
+    let fast = fast.intersection(leader.members().voters);
+    if !fast.is_empty() {
+        reasons.push(format!(
+            "{id} cannot know it, but the drift is at least that large at {}",
+            joined(fast)
+        ));
     }
-}
-
-fn majority(replies: Tally) -> String {
-    if replies.is_joint() {
-        return "both majorities".to_owned();
-    }
-    format!("{} of {}", replies.needed(), replies.voters().len())
+    reasons
 }
 
 /// Why a leader holds no lease, with the rule that decides it. `None` if it holds one, or leases are off.

@@ -5,6 +5,7 @@
 use super::change::{describe_discarded, describe_removal};
 use super::latency::{describe_round_trip, describe_slow_candidate, describe_write_time};
 use super::names::{Naming, as_noun, distinct_in_brief, vote_nouns};
+use super::read_steps::ReadReport;
 use super::reads::{add_reads, describe_lease_problem};
 use super::removed::describe_suffix;
 use super::{Circumstances, FORGOTTEN, describe_session};
@@ -31,6 +32,8 @@ pub(crate) struct SituationContext<'a> {
     pub(crate) committed: Index,
     /// Lists the faulty links that the reader may know of. Few situations need them.
     pub(crate) faults: &'a dyn Fn() -> Vec<FaultyLink>,
+    /// The read to tell of, if any.
+    pub(crate) read: Option<&'a ReadReport>,
 }
 
 pub(crate) fn sentences(
@@ -39,7 +42,7 @@ pub(crate) fn sentences(
     naming: Naming,
 ) -> Vec<String> {
     let mut sentences = describe_situation(context, situation, naming);
-    add_reads(context.facts, situation, &mut sentences);
+    add_reads(context.facts, situation, context.read, &mut sentences);
     let wiped = context.facts.servers_where(|node| context.facts.has_forgotten_all(node));
     if !wiped.is_empty() {
         let (has, its) = if wiped.len() == 1 { ("has", "its") } else { ("have", "their") };

@@ -2,6 +2,7 @@
 //!
 //! The cursor, clicks and scrolling belong to the events.
 
+mod checklist;
 pub mod events;
 pub(crate) mod offers;
 pub(crate) mod summary;

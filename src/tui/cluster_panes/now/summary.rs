@@ -4,12 +4,14 @@
 //! describes it, and [`offers`] chooses the keys. If a server has just deleted entries, it reports that instead.
 //! While the user steps, it shows the RPC that was just delivered.
 
+use super::checklist;
 use super::offers::{self, Offer};
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::situation::Situation;
 use crate::sim::explain::rpc::RpcReport;
 use crate::sim::explain::wording::change;
 use crate::sim::explain::wording::names::Naming;
+use crate::sim::explain::wording::read_steps::{ReadReport, Step};
 use crate::sim::explain::wording::situation::{self, SituationContext};
 use crate::tui::state::SERVERS_MAX;
 use crate::tui::state::layout::Layout;
@@ -45,12 +47,39 @@ pub(crate) fn height(width: u16) -> u16 {
     OFFERS_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
 }
 
+/// Lengthens the summary for a read's checklist. That has priority over the events only if there is nothing else to tell.
+pub(crate) fn make_room_for_checklist(view: &View<'_>, layout: &mut Layout) {
+    let area = layout.summary();
+    let has_read = view.facts.read_wait().is_some() || checklist::just_answered(view).is_some();
+    if area.is_empty() || !has_read {
+        return;
+    }
+    let situation = situation(view);
+    let (sentences, steps) = contents(view, situation, area.width);
+    let steps = checklist::lines(&steps, view.theme, Size::new(area.width - 1, u16::MAX));
+    let height = cells(sentences.len() + steps.len()) + OFFERS_HEIGHT;
+    let has_priority = matches!(situation, Situation::Led { .. });
+    layout.extend_summary(height.saturating_sub(area.height), has_priority);
+}
+
+/// The lines of the sentences, and the steps of the read that they tell of.
+fn contents<'a>(view: &View<'a>, situation: Situation<'a>, width: u16) -> (Vec<String>, Vec<Step>) {
+    let read = checklist::report(view, situation);
+    // A read's sentence gets a line of its own, so that it does not displace the situation.
+    let area = Rect::new(0, 0, width, height(width) + u16::from(read.is_some()));
+    let sentences = fitting_sentences(view, situation, area);
+    let read = read.filter(|it| sentences.contains(&it.sentence));
+    (lines(&sentences, area), read.map(|it| it.steps).unwrap_or_default())
+}
+
 fn situation<'a>(view: &View<'a>) -> Situation<'a> {
     view.facts.situation(view.topics(), view.split_vote())
 }
 
 fn sentences(view: &View<'_>, situation: Situation<'_>, naming: Naming) -> Vec<String> {
+    let read = checklist::report(view, situation);
     let context = SituationContext {
+        read: read.as_ref(),
         facts: &view.facts,
         run: view.simulation,
         committed: view.committed(),
@@ -70,6 +99,19 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
         | Situation::Diverged(_)) => sentences(view, situation, Naming::Commands),
         situation => Vec::from_iter(situation::describe_timing(&view.facts, situation)),
     }
+}
+
+/// The checklist of a waiting read, for the presenter view. Empty if none of its steps fits.
+pub(crate) fn presenter_checklist(view: &View<'_>, size: Size) -> Vec<Line<'static>> {
+    let read = if is_wanted(view) { ReadReport::waiting(&view.facts) } else { None };
+    let Some(ReadReport { sentence, steps }) = read else { return Vec::new() };
+    let sentence = wrap(&sentence, size.width);
+    let height = size.height.saturating_sub(cells(sentence.len()));
+    let steps = checklist::lines(&steps, view.theme, Size { height, ..size });
+    if steps.is_empty() {
+        return steps;
+    }
+    sentence.into_iter().map(|line| Line::styled(line, view.theme.loud())).chain(steps).collect()
 }
 
 /// The sentences about servers that campaign although they are no members, for the presenter view.
@@ -104,8 +146,15 @@ pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let theme = view.theme;
     let situation = situation(view);
-    for (row, line) in (0..).zip(lines(&fitting_sentences(view, situation, area), area)) {
-        Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud().bold());
+    let (mut sentences, steps) = contents(view, situation, area.width);
+    let height = area.height - OFFERS_HEIGHT;
+    if cells(sentences.len()) > height {
+        sentences = lines(&fitting_sentences(view, situation, area), area);
+    }
+    let rest = Size::new(area.width - 1, height.saturating_sub(cells(sentences.len())));
+    let sentences = sentences.into_iter().map(|line| Line::styled(line, theme.loud().bold()));
+    for (row, line) in (0..).zip(sentences.chain(checklist::lines(&steps, theme, rest))) {
+        Pen::on(buffer, area, row, theme).skip(1).line(&line);
     }
     let mut pen = Pen::on(buffer, area, area.height - 1, theme);
     if let Some(report) = chaos_report(view) {
@@ -147,10 +196,14 @@ fn all_sentences<'a>(
 ) -> Vec<String> {
     let mut deletion = view.deletion_sentences_by(naming);
     let completion = view.change_just_committed().map(|it| change::describe_completion(it.step));
+    let newcomers = view.facts.leader.and_then(|leader| {
+        let change = view.facts.change_at(leader, leader.pending_change()?)?;
+        change::describe_newcomers(&view.facts, change)
+    });
     let current: Vec<_> =
-        completion.into_iter().chain(sentences(view, situation, naming)).collect();
+        completion.or(newcomers).into_iter().chain(sentences(view, situation, naming)).collect();
     let is_idle = matches!(situation, Situation::Led { .. } | Situation::Repaired(_))
-        && view.facts.read_wait().is_none();
+        && checklist::report(view, situation).is_none();
     if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
         return deletion;
     }

@@ -1,7 +1,8 @@
 //! Time diagram: one lane per server with its elections, leadership, commits and crashes, and the messages between lanes.
 //!
-//! [`Diagram`] computes the positions.
+//! [`Diagram`] computes the positions. A change by joint consensus adds the lanes of its [`configurations`] at the top.
 
+mod configurations;
 mod idle;
 mod time_layout;
 
@@ -50,6 +51,12 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     heading
 }
 
+/// The lines that the pane needs besides its heading, the servers' lanes and the axis.
+pub(crate) fn extra_height(view: &View<'_>) -> u16 {
+    let is_shown = view.diagram() == Some(Pane::Time) && !configurations::stages(view).is_empty();
+    if is_shown { configurations::HEIGHT } else { 0 }
+}
+
 fn legend(theme: &Theme) -> Line<'static> {
     let signs = theme.signs;
     let items = [
@@ -88,6 +95,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
             canvas.draw_lane(node);
         }
     }
+    canvas.draw_configurations();
     canvas.draw_clients();
     canvas.draw_axis();
 }
@@ -258,7 +266,7 @@ impl Canvas<'_> {
         let row = diagram.row(server);
         for &(column, mark) in &diagram.marks {
             match mark.what {
-                MarkKind::Commit(node) if node == server => {
+                MarkKind::Commit { leader, .. } if leader == server => {
                     // Use the lane's colour at that point.
                     let last_change = changes.iter().rfind(|(start, _)| *start <= column);
                     let term = last_change.map_or(first_term, |(_, change)| change.term);
@@ -309,9 +317,8 @@ impl Canvas<'_> {
     fn draw_clients(&mut self) {
         let Self { view, diagram, area, .. } = *self;
         let theme = view.theme;
-        let has_client_row = diagram.lanes.y > area.y;
-        let has_requests = view.simulation.requests().iter().len() > 0;
-        if !has_client_row || !has_requests {
+        let Some(area) = diagram.client_row.map(|y| Rect { y, height: 1, ..area }) else { return };
+        if view.simulation.requests().iter().len() == 0 {
             return;
         }
         Pen::on(self.buffer, area, 0, theme).skip(1).text("client", theme.label());

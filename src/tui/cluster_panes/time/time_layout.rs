@@ -4,6 +4,7 @@
 //! within a single tick can be followed too. The ticks of an [`idle`] stretch may share columns. [The pane](super) uses
 //! the layout for drawing and for clicks.
 
+use super::configurations::{self, Stage};
 use super::idle;
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::transport::MessageNumber;
@@ -17,7 +18,8 @@ use std::ops::Range;
 /// Width of the server names before the lanes.
 pub(super) const NAMES_WIDTH: u16 = 6;
 /// Their width if there is a row for clients.
-pub(super) const NAMES_WIDTH_WITH_CLIENTS: u16 = 8;
+const NAMES_WIDTH_WITH_CLIENTS: u16 = 8;
+const NAMES_WIDTH_WITH_CONFIGURATIONS: u16 = 11;
 /// The distances between lanes that leave room for the messages between them, best first.
 const SPACINGS_WITH_MESSAGES: [u16; 2] = [3, 2];
 /// From this width on, each tick has two columns even without messages.
@@ -30,6 +32,10 @@ const TICKS_AHEAD_MAX: i32 = i32::MAX / 4;
 /// The layout of the diagram. Columns count from the left end of the lanes, and are negative before it.
 pub(super) struct Diagram {
     pub(super) lanes: Rect,
+    /// The `y` of the client's row, if there is room for that.
+    pub(super) client_row: Option<u16>,
+    /// Empty unless the configurations have lanes.
+    pub(super) stages: Vec<Stage>,
     /// Rows from one lane to the next.
     lane_spacing: u16,
     /// Columns per tick.
@@ -73,6 +79,10 @@ impl Diagram {
         let lanes_height = |spacing: u16| lane_gaps.saturating_mul(spacing).saturating_add(1);
         // The last row is the axis.
         let height = area.height.saturating_sub(1);
+        let has_room = height >= lanes_height(1).saturating_add(configurations::HEIGHT);
+        let stages = if has_room { configurations::stages(view) } else { Vec::new() };
+        let stages_height = if stages.is_empty() { 0 } else { configurations::HEIGHT };
+        let (top, height) = (area.y + stages_height, height - stages_height);
         let spacing = SPACINGS_WITH_MESSAGES.into_iter().find(|it| lanes_height(*it) <= height);
         let shows_messages = spacing.is_some();
         let lane_spacing = spacing.unwrap_or(1);
@@ -85,15 +95,23 @@ impl Diagram {
         };
         let has_client_row = height > lanes_height(lane_spacing);
         let client_rows = u16::from(has_client_row);
-        let names_width = if has_client_row { NAMES_WIDTH_WITH_CLIENTS } else { NAMES_WIDTH };
+        let names_width = if !stages.is_empty() {
+            NAMES_WIDTH_WITH_CONFIGURATIONS
+        } else if has_client_row {
+            NAMES_WIDTH_WITH_CLIENTS
+        } else {
+            NAMES_WIDTH
+        };
         let names_width = names_width.min(area.width);
         let mut diagram = Self {
             lanes: Rect {
                 x: area.x + names_width,
-                y: area.y + client_rows,
+                y: top + client_rows,
                 width: area.width - names_width,
                 height: height - client_rows,
             },
+            client_row: has_client_row.then_some(top),
+            stages,
             lane_spacing,
             tick_width,
             now_x: 0,

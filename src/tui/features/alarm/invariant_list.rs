@@ -50,6 +50,7 @@ fn summary(view: &View<'_>) -> String {
     let total = INVARIANTS.len();
     let mut parts = vec![match view.simulation.violations().len() {
         0 => format!("all {total} hold"),
+        1 => format!("1 of {total} is violated"),
         violated => format!("{violated} of {total} are violated"),
     }];
     let DiskLosses { wiped, rotted } =

@@ -210,10 +210,10 @@ fn action_for_verb(app: &App, verb: &Verb) -> MenuAction {
     if verb.acts()
         && let Ok([statement]) = app.simulation.parse(word).as_deref()
     {
-        return MenuAction::Run(statement.what.clone());
+        return MenuAction::Run(vec![statement.clone()]);
     }
     if let Some(statement) = menu::complete_with_server(app, word) {
-        return MenuAction::Run(statement.what);
+        return MenuAction::Run(vec![statement]);
     }
     let prefix = if verb.is_statement() { "" } else { "new " };
     MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())

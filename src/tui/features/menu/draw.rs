@@ -11,10 +11,10 @@ use crate::sim::cluster::action::{
     NodeSelector, Pick, Request, RequestTarget,
 };
 use crate::sim::cluster::{Action, ClusterView, NodeView};
-use crate::sim::play::Instruction;
 use crate::sim::play::print::{action_text, statement_text, value_text};
 use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::sim::play::verbs::{verb_named, verb_of};
+use crate::sim::play::{Instruction, Statement};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::keymap::{self, BindingId};
@@ -47,8 +47,8 @@ pub(crate) struct MenuItem {
 #[derive(Clone)]
 pub(crate) enum MenuAction {
     Press(Key),
-    /// Runs an instruction as if the user had typed it at the `:` prompt.
-    Run(Instruction),
+    /// Runs statements as if the user had typed them at the `:` prompt.
+    Run(Vec<Statement>),
     ToggleChaos,
     /// Opens the prompt with the start of a statement, and an example of the rest.
     OpenPrompt(String, String),
@@ -129,7 +129,10 @@ impl MenuRow {
             return SheetRow::Impossible { sign, name, reason };
         }
         let remark = match action {
-            MenuAction::Run(instruction) => format!(":{}", statement_text(&instruction.into())),
+            MenuAction::Run(statements) => {
+                let rest = if statements.len() > 1 { "; ..." } else { "" };
+                format!(":{}{rest}", statement_text(&statements[0]))
+            }
             MenuAction::ToggleChaos => ":chaos".to_owned(),
             MenuAction::OpenPrompt(line, _) => format!(":{line}"),
             MenuAction::Press(_) => String::new(),
@@ -372,23 +375,40 @@ impl MenuBuilder<'_> {
     /// Adds the changes by joint consensus.
     fn add_joint_rows(&mut self, id: NodeId, voters: NodeSet, obstacle: Obstacle) {
         let count = self.view.cluster.node_count() as u64;
-        let mut new_servers = (count + 1..=SERVERS_MAX).map(NodeId);
-        let example: NodeSet = new_servers.clone().take(2).collect();
+        let example: NodeSet = (count + 1..=SERVERS_MAX).map(NodeId).take(2).collect();
         let prompt =
             MenuAction::OpenPrompt(format!("members {} ", voters.listed()), example.listed());
-        let about = "Edit the list of voters. Joint consensus changes any number of them at once.";
+        let about = "Edit the list of voters. Any number of them can change at once.";
         self.add(Some("members"), "change the members", about, prompt, obstacle.clone());
+        self.add_replacement_row(id, voters, obstacle);
+    }
 
-        let new_server = new_servers.next();
+    /// The new server first catches up as a learner, so that no commit waits for it (§6).
+    fn add_replacement_row(&mut self, id: NodeId, voters: NodeSet, obstacle: Obstacle) {
+        let new_server = NodeId::at_slot(self.view.cluster.node_count());
+        let has_vote = voters.contains(id);
+        let voters: NodeSet = voters.iter().filter(|it| *it != id).chain([new_server]).collect();
+        let leader = self.view.facts.leader;
+        let is_ready = |leader: NodeView<'_>| {
+            leader.is_running()
+                && self.view.facts.reach.has_majority(leader.id())
+                && leader.raft().is_some_and(|it| it.check_change_of_voters(voters).is_ok())
+        };
         let obstacle = first_obstacle([
-            obstacle_if(!voters.contains(id), format!("{id} has no vote")),
-            obstacle_if(new_server.is_none(), format!("{SERVERS_MAX} at most")),
+            obstacle_if(!has_vote, format!("{id} has no vote")),
+            obstacle_if(new_server.0 > SERVERS_MAX, format!("{SERVERS_MAX} at most")),
             obstacle,
+            obstacle_if(!leader.is_some_and(is_ready), "the leader is not ready"),
         ]);
-        let voters = voters.iter().filter(|voter| *voter != id).chain(new_server).collect();
-        let action = Action::Submit(RequestTarget::Leader, Request::Voters(voters));
-        let about = "A new server takes its place in one change, by joint consensus.";
-        self.add_action(action, "replace it with a new server", about, obstacle);
+        let addition = leader.map_or(Index::ZERO, |it| it.log().last_index()).next();
+        let line = format!(
+            "learner {new_server}; until {new_server} commit>={addition}; members {}",
+            voters.listed()
+        );
+        let Ok(statements) = self.view.simulation.parse(&line) else { return };
+        let about = "Time passes until a new learner has caught up. Then the voters change.";
+        let name = "replace it with a new server";
+        self.add(Some("learner"), name, about, MenuAction::Run(statements), obstacle);
     }
 
     fn add_entry_rows(&mut self, node: NodeView<'_>, index: Index) {
@@ -429,7 +449,7 @@ impl MenuBuilder<'_> {
     fn add_action(&mut self, action: Action, name: &str, about: &str, obstacle: Obstacle) {
         let instruction = Instruction::act(action);
         let verb = verb_of(&instruction).map(|verb| verb.word);
-        self.add(verb, name, about, MenuAction::Run(instruction), obstacle);
+        self.add(verb, name, about, MenuAction::Run(vec![instruction.into()]), obstacle);
     }
 
     /// Adds the row of a key. If `obstacle` is `None`, the keymap's reason to refuse the key is used, if it has one.

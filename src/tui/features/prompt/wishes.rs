@@ -12,7 +12,7 @@ use crate::tui::state::App;
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::words::keys_for_server;
 
-const WITHOUT_JOINT: &str = "to do without joint consensus, type `break one-change-at-a-time`, and `add` each server. `help figure 10` has all steps";
+const WITHOUT_JOINT: &str = "to do without joint consensus, type `break no-direct-switch` before `members`. `help figure 10` has all steps";
 const HINT_WORDS: &str = "hint hints answer solution solve";
 const TIME_VERBS: &str = "run wait sleep advance forward skip continue tick";
 const ELECTION_VERBS: &str = "make force let become promote leader lead";

@@ -58,6 +58,8 @@ pub(super) fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     };
     let height = area.height.saturating_sub(cells(lines.len()));
     lines.extend(lines_with_bold_sentence(view, rows, Rect { height, ..area }));
+    let rest = Size::new(area.width, area.height.saturating_sub(cells(lines.len())));
+    lines.extend(now::summary::presenter_checklist(view, rest));
     lines
 }
 

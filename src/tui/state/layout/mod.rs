@@ -117,6 +117,8 @@ pub struct LayoutNeeds {
     pub diagram: Option<Pane>,
     /// Whether the user has chosen the diagram. The largest screens then give it more room.
     pub is_diagram_chosen: bool,
+    /// The lanes that Time has besides those of the servers. They give way to Now unless the user has chosen Time.
+    pub extra_lanes: u16,
     pub has_message_list: bool,
     pub reading_kind: ReadingKind,
     /// The lines that must be left below the client's line before the rows get blank lines between them.
@@ -208,6 +210,16 @@ impl Layout {
     /// Gives the first lines of the Now pane to a summary, unless the events would be left with too few.
     pub(crate) fn make_room_for_summary(&mut self, height: u16) {
         self.set_summary(height, EVENTS_HEIGHT_RESERVED);
+    }
+
+    /// Gives the summary up to this many further lines. If they matter most, the events keep only a line for the newest and
+    /// one for its reason.
+    pub(crate) fn extend_summary(&mut self, extra_height: u16, has_priority: bool) {
+        let events_height = if has_priority { 2 } else { EVENTS_HEIGHT_RESERVED };
+        if let Some(now) = self.places.iter_mut().find(|placed| placed.pane == Pane::Now) {
+            now.summary_height +=
+                extra_height.min(now.inner().height.saturating_sub(events_height));
+        }
     }
 
     /// Like [`Self::make_room_for_summary`], but for showing an RPC. The height is the same for all RPCs.

@@ -166,7 +166,7 @@ impl Layout {
     fn arrange_two_columns(&mut self, area: Rect, servers: u16, needs: &LayoutNeeds) {
         let height = match needs.diagram {
             Some(Pane::States) => STATES_HEIGHT_LABELLED,
-            _ => time_height(servers, area.height),
+            _ => time_height(servers, area.height) + needs.extra_lanes,
         };
         let height_max = area.height.saturating_sub(EVENTS_HEIGHT_RESERVED);
         let (columns, diagram) = split_bottom(area, height.min(height_max));
@@ -184,7 +184,7 @@ impl Layout {
         };
         let (height, height_min) = match pane {
             Pane::States => (STATES_HEIGHT_LABELLED, STATES_HEIGHT_PLAIN),
-            _ => (servers + TIME_EXTRA_HEIGHT, servers + TIME_EXTRA_HEIGHT),
+            _ => (servers + TIME_EXTRA_HEIGHT + needs.extra_lanes, servers + TIME_EXTRA_HEIGHT),
         };
         let fits_below_page =
             matches!(needs.reading, ReadingSpace::Text(page) if page + height_min <= column.height);
@@ -253,7 +253,11 @@ impl Layout {
         } else {
             0
         };
-        let (diagram, now) = split_top(rest, height);
+        let spare = rest.height.saturating_sub(height);
+        let reserved = if needs.is_diagram_chosen { EVENTS_HEIGHT_USEFUL } else { now_height_min };
+        let has_extra_lanes = height > 0 && spare >= needs.extra_lanes + reserved;
+        let (diagram, now) =
+            split_top(rest, height + if has_extra_lanes { needs.extra_lanes } else { 0 });
         self.add_diagram(needs, diagram);
         self.add_pane(Pane::Now, now);
     }

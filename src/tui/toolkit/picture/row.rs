@@ -42,6 +42,8 @@ pub struct Row<'a> {
     pub timer: Option<Timer>,
     /// Every leader has one while leases are on. It has no ticks left if the leader holds no lease.
     pub lease: Option<Timer>,
+    /// Its clock's rate in thousandths, if that is unusual and not all servers have it.
+    pub clock_rate: Option<u64>,
     pub log: Log<'a>,
     /// The last index that a traced server has applied, as its `apply` lines write it.
     pub applied: Option<i64>,
@@ -73,6 +75,7 @@ impl Row<'_> {
             followers: Vec::new(),
             timer: None,
             lease: None,
+            clock_rate: None,
             log: Log::default(),
             applied: None,
             store: None,

@@ -5,7 +5,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::log::{Entry, HardState};
 use crate::raft::node::Role;
 use crate::raft::transport::Envelope;
-use crate::sim::cluster::NodeView;
+use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::election::grants_vote;
 use crate::sim::explain::facts::reads::awaited_rounds;
 use crate::tui::feed::refusals::refusals_for_log;
@@ -50,6 +50,10 @@ impl<'a> View<'a> {
     fn explain(&self, node: NodeView<'a>, row: &mut Row<'a>) {
         row.follows = node.leader().filter(|leader| *leader != node.id());
         row.is_leaderless = node.is_up() && node.leader().is_none();
+        let rate = node.clock_rate();
+        let drifts =
+            rate != NORMAL_CLOCK_RATE && self.cluster.nodes().any(|it| it.clock_rate() != rate);
+        row.clock_rate = (drifts && node.is_up() && !self.is_replay()).then_some(rate);
         if let Some(vote) = &mut row.open_vote {
             vote.fate = self.fate_of_vote(node, vote.candidate);
         }

@@ -127,7 +127,9 @@ fn outcome_text(
         Outcome::Sum { sum: Ok(sum), done_by: Some(index) } => {
             format!("ok {sum}: done by #{index}")
         }
-        Outcome::Sum { sum: Err(SumError::NotAnInteger), .. } => "error: not an integer".to_owned(),
+        Outcome::Sum { sum: Err(SumError::NotAnInteger), .. } => {
+            "error: no 64-bit integer".to_owned()
+        }
         Outcome::Sum { sum: Err(SumError::Overflow), .. } => "error: overflow".to_owned(),
         Outcome::Seen { value, applied, proof } => {
             let value = match value {

@@ -987,7 +987,11 @@ pub fn check(
     let write = write.unwrap_or_default().trim_matches('"');
     let moment = Moment { simulation, run, truth, write, members: latest_members(truth) };
     let mut numbers_so_far = Vec::new();
-    for sentence in text.trim().split_terminator('.').map(str::trim) {
+    // Each step of a checklist is judged like a sentence.
+    let text = ["✓", "►", "·", "✗"]
+        .iter()
+        .fold(text, |text, sign| text.replace(sign, &format!(".{sign}")));
+    for sentence in text.split('.').map(str::trim).filter(|it| !it.is_empty()) {
         let pattern = pattern_of(sentence);
         if pattern.ends_with("votes and entries, which Raft does not allow") {
             let is_blank =

@@ -5,6 +5,7 @@ use super::counts::{self, Counted};
 use super::remarks::{Remark, Wording};
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::Role;
+use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::tui::toolkit::picture::placed::{Ink, Phrase};
 use crate::tui::toolkit::picture::{Condition, Direction, Picture, Row, Timer, Vote, VoteFate};
 
@@ -19,21 +20,41 @@ struct Facts {
 }
 
 pub(super) fn of(context: &Context<'_>, row: &Row<'_>) -> Remark {
-    let condition = condition(context.picture, row);
+    let state = condition(context.picture, row);
+    let clock = row.clock_rate.map(clock_speed);
+    let with_clock = clock.map(|speed| {
+        after(state.as_ref(), &Phrase::of(format!("has a {speed} clock"), Ink::Warning))
+    });
     let Facts { detailed, plain, brief } = facts(context, row);
     let wording = |phrase: Phrase| Wording::about(&row.name, phrase);
-    let after_condition = |fact: &Phrase| match &condition {
-        Some(condition) => wording(condition.clone().and("; ", Ink::Label).then(fact)),
-        None => wording(fact.clone()),
-    };
-    // A meter between two logs would look like a part of them.
-    let detailed = detailed.as_ref().map(|it| Wording { hanging: None, ..after_condition(it) });
-    let mut wordings: Vec<_> =
-        detailed.into_iter().chain(plain.as_ref().map(after_condition)).collect();
-    wordings.extend(condition.map(wording));
+    // The clock gives way to a count, but not to a lease, which the timer shows as well.
+    let needs_clock = clock.is_some() && row.lease.is_some() && counted(row).is_none();
+    let conditions = with_clock.iter().map(Some).chain((!needs_clock).then_some(state.as_ref()));
+    let mut wordings = Vec::new();
+    for condition in conditions {
+        // A meter between two logs would look like a part of them.
+        wordings.extend(
+            detailed.iter().map(|it| Wording { hanging: None, ..wording(after(condition, it)) }),
+        );
+        wordings.extend(plain.iter().map(|it| wording(after(condition, it))));
+    }
+    wordings.extend(with_clock.into_iter().chain(state).map(wording));
+    let brief = brief.or(clock.map(|speed| Phrase::of(format!("{speed} clock"), Ink::Warning)));
     let anywhere = |it: Phrase| Wording { on_branch: Some(it.clone()), ..Wording::behind_log(it) };
     wordings.extend(brief.map(anywhere));
     Remark { index: None, wordings }
+}
+
+fn after(condition: Option<&Phrase>, fact: &Phrase) -> Phrase {
+    condition.map_or_else(|| fact.clone(), |it| it.clone().and("; ", Ink::Label).then(fact))
+}
+
+fn clock_speed(rate: u64) -> &'static str {
+    match rate {
+        0 => "stopped",
+        1..NORMAL_CLOCK_RATE => "slow",
+        _ => "fast",
+    }
 }
 
 /// While all logs are empty, their room shows the election.

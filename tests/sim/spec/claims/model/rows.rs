@@ -39,6 +39,11 @@ impl Judge<'_> {
         self.leadership(row, s)?;
         self.timer(row, s)?;
         self.refusals(row, s)?;
+        if let Some(rate) = row.clock_rate {
+            let node = self.run.view().node(row.server).expect("it has a row");
+            same("the clock's rate", &rate, &node.clock_rate())?;
+            demand!(self.sees_all() && s.up, "it cannot know its own clock's rate");
+        }
         demand!(row.tag.is_none() && !row.is_pointed_at, "no text points at it");
         if self.is_exact() {
             self.votes(row, s)?;

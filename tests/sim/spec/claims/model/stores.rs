@@ -27,6 +27,12 @@ impl Judge<'_> {
             self.sees_all()
                 && matches!(row.status.condition, Some(Condition::Removed | Condition::NotAdded))
         };
+        if let Some(leader) = self.truth.leader().filter(|s| self.sees(s.id) && self.is_exact()) {
+            let row = self.picture.rows.iter().find(|row| row.server.0 == leader.id);
+            let is_compared = row.is_some_and(|row| row.store.is_some() && !is_out(row));
+            let may_be_out = self.truth.removed.contains(&leader.id);
+            demand!(is_compared || may_be_out, "the leader's store is not compared");
+        }
         let compared = self.picture.rows.iter().filter(|row| row.store.is_some() && !is_out(row));
         let held: BTreeSet<_> =
             compared.flat_map(|row| self.server(row.server).store.keys()).collect();

@@ -1,61 +1,58 @@
-//! The sentences of Now about reads. They may follow others, so the judges count the numbers from the end.
+//! The sentences of Now about reads, and the steps of their checklists. They may follow others, so the judges count the
+//! numbers from the end.
 
 use super::super::super::leases;
 use super::super::super::state::{Body, FollowerRead, IndexReply, Server, Spec, WaitingRead};
 use super::{Judge, Moment, actions};
 use granary::cluster::event::Outcome;
 use granary::cluster::{EventBuffer, Fact};
-use granary::node::ReadBasis;
+use granary::node::{ReadBasis, ReadProof};
 
 pub(super) const SENTENCES: &[(&str, Judge)] = &[
-    ("A read waits until sN commits an entry from its own term", |m, n| {
+    ("A read waits: sN's store may be out of date", |m, n| {
         let s = m.s(n[n.len() - 1]);
-        own_read(s).is_some_and(|read| waits_for_commit(m, s, read))
+        own_read(s).is_some() || newest_read(s).is_some()
     }),
-    ("That takes a new write", |m, n| {
+    ("► sN commits an entry from its own term", |m, n| {
         let s = m.s(n[n.len() - 1]);
-        s.memory.last_term() < s.term()
+        s.memory.last_term() == s.term() && waits_for_commit(m, s, read_at_leader(m))
     }),
-    ("Until then, sN may be behind", |m, n| {
+    ("► sN commits an entry from its own term, which takes a new write", |m, n| {
         let s = m.s(n[n.len() - 1]);
-        s.memory.last_term() == s.term()
+        s.memory.last_term() < s.term() && waits_for_commit(m, s, read_at_leader(m))
     }),
-    ("A read waits until N of N confirm that sN still leads", |m, n| {
-        let s = m.s(n[n.len() - 1]);
-        is_majority_of(m, n) && own_read(s).is_some_and(|read| lacks_confirmations(s, read))
+    ("✓ sN commits an entry from its own term", began_in_own_term),
+    ("· sN notes its commitIndex as readIndex", |m, _| read_at_leader(m).start.is_none()),
+    ("✓ sN notes its commitIndex as readIndex: N", |m, n| {
+        read_at_leader(m).start.is_some_and(|(_, index)| index == n[n.len() - 1])
     }),
-    ("sN has N confirmation: its own", |m, n| confirmers(m, n) == [n[n.len() - 2]]),
-    ("sN has N confirmations", |m, n| confirmers(m, n).len() as u64 == n[n.len() - 1]),
-    ("A read at sN waits for sN's read index", |m, n| {
-        let [.., follower, leader] = *n else { return false };
-        newest_read(m.s(follower))
-            .is_some_and(|(_, read)| (read.leader, read.reply) == (leader, IndexReply::Awaited))
+    ("· a majority confirms that sN still leads", |m, _| read_at_leader(m).start.is_none()),
+    ("► N of N must confirm that sN leads; so far N", |m, n| {
+        is_majority_of(m, &n[..n.len() - 1]) && lacks_confirmations(m, n)
     }),
-    ("The request has yet to reach sN", |m, n| {
-        let [.., follower, _, leader] = *n else { return false };
-        let (id, _) = newest_read(m.s(follower)).expect("a read waits");
+    ("· sN applies up to readIndex, then answers", |m, n| newest(m).0.id == n[n.len() - 1]),
+    ("✗ sN has no lease", |m, n| leases::lease(m.s(n[n.len() - 1])).is_none()),
+    ("► sN's request for a readIndex reaches sN", |m, n| {
+        let id = newest(m).1;
         m.packets().any(|it| {
-            it.to == leader && matches!(it.body, Body::AskIndex { request } if request == id)
+            [it.from, it.to] == n[n.len() - 2..]
+                && matches!(it.body, Body::AskIndex { request } if request == id)
         })
     }),
-    ("First, sN must commit an entry from its own term", |m, n| {
-        let [.., follower, _, leader] = *n else { return false };
-        passed_read(m, follower).is_some_and(|read| waits_for_commit(m, m.s(leader), read))
+    ("✓ sN's request for a readIndex reaches sN", |m, n| {
+        let waits = |it: &WaitingRead| it.request == newest(m).1;
+        m.s(n[n.len() - 1]).reads.waiting.iter().any(waits) || has_reply(m)
     }),
-    ("First, N of N must confirm that sN still leads", |m, n| {
-        let [.., follower, _, _, _, leader] = *n else { return false };
-        is_majority_of(m, n)
-            && passed_read(m, follower).is_some_and(|read| lacks_confirmations(m.s(leader), read))
+    ("· sN makes sure that it still leads", |m, _| !has_reply(m)),
+    ("✓ sN gives a readIndex", |m, _| has_reply(m)),
+    ("· the readIndex reaches sN", |m, _| !has_reply(m)),
+    ("► the readIndex reaches sN", |m, n| {
+        has_reply(m)
+            && newest_read(m.s(n[n.len() - 1]))
+                .is_some_and(|(_, it)| it.reply == IndexReply::Awaited)
     }),
-    ("sN has replied", |m, n| {
-        let [.., follower, _, leader] = *n else { return false };
-        let (id, _) = newest_read(m.s(follower)).expect("a read waits");
-        m.packets().any(|it| {
-            it.from == leader && matches!(it.body, Body::Index { request, .. } if request == id)
-        })
-    }),
-    ("No reply will come", |m, n| {
-        let (id, _) = newest_read(m.s(n[n.len() - 2])).expect("a read waits");
+    ("✗ no readIndex will come from sN", |m, _| {
+        let id = newest(m).1;
         let has_reply = |spec: &Spec| {
             spec.messages
                 .values()
@@ -63,12 +60,37 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
         };
         !m.eventually_holds("heal; release; keep; resume all; restart all; tick 20", has_reply)
     }),
-    ("A read waits until sN has applied #N, its read index", |m, n| {
-        let [.., follower, wanted] = *n else { return false };
-        let reply = newest_read(m.s(follower)).map(|(_, read)| read.reply);
-        m.s(follower).applied < wanted
-            && matches!(reply, Some(IndexReply::Granted { index, .. }) if index == wanted)
+    ("✓ sN has sN's readIndex: N", |m, n| {
+        let [.., follower, leader, wanted] = *n else { return false };
+        newest_read(m.s(follower)).is_some_and(|(_, read)| {
+            read.leader == leader
+                && matches!(read.reply, IndexReply::Granted { index, .. } if index == wanted)
+        })
     }),
+    ("► sN applies up to #N, then answers", |m, n| m.s(n[n.len() - 2]).applied < n[n.len() - 1]),
+    ("sN has answered the read, after sN confirmed it as leader", |m, n| {
+        let (server, proof) = last_answer(m);
+        let voters: Vec<_> = proof.answered.iter().map(|id| id.0).collect();
+        proof.basis == ReadBasis::Round && n.ends_with(&[vec![server], voters].concat())
+    }),
+    ("sN has answered the read, having applied up to sN's readIndex N", |m, n| {
+        let (server, proof) = last_answer(m);
+        matches!(proof.basis, ReadBasis::Leader { leader, index } if n.ends_with(&[server, leader.0, index.0]))
+    }),
+    ("sN has answered the read by its lease", |m, n| {
+        let (server, proof) = last_answer(m);
+        n.ends_with(&[server]) && matches!(proof.basis, ReadBasis::Lease { .. })
+    }),
+    ("✓ sN replied to heartbeat round N", |m, n| {
+        let (_, proof) = last_answer(m);
+        n.ends_with(
+            &proof.answered.iter().map(|id| id.0).chain([proof.round.get()]).collect::<Vec<_>>(),
+        )
+    }),
+    (
+        "✓ on sN's clock, N of its N ticks had passed",
+        |m, n| matches!(last_answer(m).1.basis, ReadBasis::Lease { age, ticks } if n.ends_with(&[age, ticks]) && age < ticks),
+    ),
     ("sN has a lease, so it answers reads at once", |m, n| answers_by_lease(m, n[n.len() - 1])),
     ("sN still has a lease, although sN leads", |m, n| {
         let [.., holder, newer] = *n else { return false };
@@ -89,19 +111,13 @@ pub(super) const RARE_SENTENCES: &[(&str, Judge)] = &[
             && length <= round_trip
             && !is_confirmed(&format!("read s{leader} x; tick {}", round_trip - 1))
     }),
-    ("sN has N confirmation", |m, n| {
-        let confirmers = confirmers(m, n);
-        confirmers.len() == 1 && confirmers != [n[n.len() - 2]]
+    ("► both majorities must confirm that sN leads; so far N", |m, n| {
+        m.s(n[n.len() - 2]).joint.is_some() && lacks_confirmations(m, n)
     }),
-    ("A read waits until both majorities confirm that sN still leads", |m, n| {
-        let s = m.s(n[n.len() - 1]);
-        s.joint.is_some() && own_read(s).is_some_and(|read| lacks_confirmations(s, read))
+    ("✗ sN has committed no entry from its own term", |m, n| {
+        !has_own_commit(m.s(n[n.len() - 1]))
     }),
-    ("First, both majorities must confirm that sN still leads", |m, n| {
-        let [.., follower, _, leader] = *n else { return false };
-        m.s(leader).joint.is_some()
-            && passed_read(m, follower).is_some_and(|read| lacks_confirmations(m.s(leader), read))
-    }),
+    ("✗ sN gives no readIndex", |m, _| has_reply(m)),
 ];
 
 /// The answers to the requests that these statements make, on a copy.
@@ -136,20 +152,49 @@ fn newest_read(follower: &Server) -> Option<(u64, FollowerRead)> {
     follower.follower_reads.last_key_value().map(|(id, read)| (*id, *read))
 }
 
-/// A follower's newest read, as it waits at the leader.
-fn passed_read(m: &Moment<'_>, follower: u64) -> Option<WaitingRead> {
-    let (id, read) = newest_read(m.s(follower))?;
-    m.s(read.leader).reads.waiting.iter().copied().find(|it| it.request == id)
+/// The newest read at a running server: that server, and the request's number.
+fn newest<'a>(m: &'a Moment<'_>) -> (&'a Server, u64) {
+    let read = |s: &Server| own_read(s).map(|it| it.request).max(newest_read(s).map(|(id, _)| id));
+    let reads = m.up().filter(|s| !s.paused).filter_map(|s| Some((s, read(s)?)));
+    reads.max_by_key(|(_, id)| *id).expect("a read waits")
+}
+
+/// That read, as it waits at a leader.
+fn read_at_leader(m: &Moment<'_>) -> WaitingRead {
+    let mut reads = m.up().flat_map(|s| &s.reads.waiting);
+    *reads.find(|it| it.request == newest(m).1).expect("a leader has it")
+}
+
+fn has_reply(m: &Moment<'_>) -> bool {
+    m.packets().any(|it| matches!(it.body, Body::Index { request, .. } if request == newest(m).1))
+}
+
+/// The server that has answered the newest request, and its proof, which the second Raft has checked.
+fn last_answer(m: &Moment<'_>) -> (u64, ReadProof) {
+    let request = m.run.requests().iter().next_back().expect("a request");
+    let Some((Outcome::Seen { proof: Some(proof), .. }, _)) = request.outcome else {
+        panic!("the newest request is no answered read");
+    };
+    (request.node.expect("a server was asked").0, proof)
+}
+
+/// Whether the read index of the newest read is an entry from its leader's term.
+fn began_in_own_term(m: &Moment<'_>, n: &[u64]) -> bool {
+    let s = m.s(n[n.len() - 1]);
+    read_at_leader(m).start.is_some_and(|(_, index)| s.memory.term_at(index) == Some(s.term()))
+}
+
+fn has_own_commit(s: &Server) -> bool {
+    s.memory.term_at(s.commit) == Some(s.term())
 }
 
 fn waits_for_commit(m: &Moment<'_>, s: &Server, read: WaitingRead) -> bool {
-    let has_committed = |s: &Server| s.memory.term_at(s.commit) == Some(s.term());
     let starts_too_soon = |spec: &Spec| {
         let later = &spec.servers[&s.id];
-        !has_committed(later)
+        !has_own_commit(later)
             && later.reads.waiting.iter().any(|it| it.request == read.request && it.start.is_some())
     };
-    read.start.is_none() && !has_committed(s) && !m.eventually_holds("tick 8", starts_too_soon)
+    read.start.is_none() && !has_own_commit(s) && !m.eventually_holds("tick 8", starts_too_soon)
 }
 
 /// The voters that have confirmed a read, if its round has begun.
@@ -159,14 +204,12 @@ fn confirmations(s: &Server, read: WaitingRead) -> Option<Vec<u64>> {
     Some(s.voters.iter().copied().filter(has_confirmed).collect())
 }
 
-fn lacks_confirmations(s: &Server, read: WaitingRead) -> bool {
-    confirmations(s, read).is_some_and(|ids| !s.is_majority(&ids))
-}
-
-/// The voters that have confirmed the newest read of the leader that is the last number but one.
-fn confirmers(m: &Moment<'_>, n: &[u64]) -> Vec<u64> {
-    let s = m.s(n[n.len() - 2]);
-    own_read(s).and_then(|read| confirmations(s, read)).expect("a read waits for its round")
+/// Whether the numbers end with a leader and the count of its confirmations for the newest read, which are too few.
+fn lacks_confirmations(m: &Moment<'_>, n: &[u64]) -> bool {
+    let [.., leader, count] = *n else { return false };
+    let s = m.s(leader);
+    confirmations(s, read_at_leader(m))
+        .is_some_and(|ids| ids.len() as u64 == count && !s.is_majority(&ids))
 }
 
 /// Whether the numbers end with the size of a majority, the number of voters, and their leader.
