@@ -57,8 +57,8 @@ fn a_skipped_write_is_explained_in_every_pane() {
         assert_has(&log_of(&mut window, 4), &format!("{retry} skipped"));
         assert!(!log_of(&mut window, 2).contains("skipped"));
         let because = format!("because #4 is {serial}, and {reason}");
-        assert_has(&caption(window.keys("V")), &format!("s4 does not apply #4 / {because}"));
-        assert_has(&caption(window.keys("n")), "s1, s2, s3 and s5 do not apply #4");
+        assert_has(&caption(window.keys("V")), &format!("s4 skips #4 / {because}"));
+        assert_has(&caption(window.keys("n")), "s1, s2, s3 and s5 skip #4");
         assert_has(&log_of(window.keys("V"), 2), "skipped");
     }
 }
@@ -67,7 +67,7 @@ fn a_skipped_write_is_explained_in_every_pane() {
 fn why_gives_the_reason_for_a_skip() {
     let mut window = after(3, &OVERWRITTEN.replace("s4", "s2")).sized(160, 40);
     window.line("submit tea=hot c7:3").keys("n n").sees("because #4 is c7:3, and c7's command 3");
-    window.keys("n").sees("s1 and s3 do not apply #4").sees("because #4 is c7:3");
+    window.keys("n").sees("s1 and s3 skip #4").sees("because #4 is c7:3");
 }
 
 #[test]

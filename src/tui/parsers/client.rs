@@ -52,9 +52,12 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
         let request = Request::Read { key: parse_single_key("read", key)? };
         return Ok(ClientCommand { target: Some(server), requests: vec![request] });
     }
-    let (target, line) = match split_server(line) {
-        Some((server, rest)) if is_explicit(rest) => (Some(server), rest),
-        _ => (None, line),
+    let before_verb = split_server(line).filter(|(_, rest)| is_explicit(rest));
+    let after_verb =
+        strip_verb(line, SET_VERBS).and_then(split_server).filter(|(_, rest)| is_pair(rest));
+    let (target, line) = match before_verb.or(after_verb) {
+        Some((server, rest)) => (Some(server), rest),
+        None => (None, line),
     };
     let mut requests =
         split_commands(line).into_iter().map(parse_with_serial).collect::<Result<Vec<_>, _>>()?;

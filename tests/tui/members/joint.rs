@@ -263,3 +263,9 @@ fn time_ends_the_line_of_an_abandoned_change() {
 fn the_members_box_stays_if_time_has_no_room_for_the_configurations() {
     after(7, "elect s1; settle; members s1 s2 s3 s8 s9; tick").keys("v v").sees("─ Members ─");
 }
+
+#[test]
+fn a_new_learner_is_not_told_as_a_complete_change() {
+    let mut window = after(3, "elect s1; settle; learner s4; tick 2");
+    window.sees("The change of learners is committed").misses("complete");
+}

@@ -76,6 +76,7 @@ fn a_line_may_have_several_commands_or_a_session() {
         &[
             ("city=New York, n=1,000", r#"submit city="New York" n="1,000""#),
             ("a=1; get a", "submit set a 1; submit get a"),
+            ("put s1 room=B7", "submit s1 set room B7"),
             ("x=5 c1:2", "submit set x 5 from c1 2"),
             ("del x from c1 2", "submit del x from c1 2"),
             ("set cell c1:2", r#"submit set cell "c1:2""#),

@@ -297,7 +297,7 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
         if is_applied_again {
             format!("{} {entry} anyway", wording.of("applies", "apply"))
         } else {
-            format!("{} not apply {entry}", wording.does)
+            format!("skip{} {entry}", wording.s)
         },
         format!(
             "the entry is command {number} of c{client}, and #{done_by} already carried out that command or a later one"

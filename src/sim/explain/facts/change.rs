@@ -25,6 +25,10 @@ pub(crate) struct Change<'a> {
 }
 
 impl Change<'_> {
+    pub(crate) fn keeps_voters(self) -> bool {
+        self.old == self.new
+    }
+
     pub(crate) fn is_joint(self) -> bool {
         self.step == Some(JointStep::Begin)
     }

@@ -17,11 +17,11 @@ pub(crate) fn describe_change<'a>(
     counted: Counted,
     tallies: &[SetTally],
 ) -> String {
-    let Change { server, index, step, .. } = change;
+    let Change { server, index, .. } = change;
     let id = server.id();
     let knows_commit = server.commit_index() >= index;
     if knows_commit && !change.is_joint() {
-        return describe_completion(step);
+        return describe_completion(change);
     }
     if counted == Counted::Votes {
         let lacking = facts.votes(server).and_then(Tally::lacking);
@@ -54,8 +54,11 @@ pub(crate) fn describe_change<'a>(
 }
 
 /// Says that the last entry of a change is committed.
-pub(crate) fn describe_completion(step: Option<JointStep>) -> String {
-    format!("{} is committed: the change is complete.", subject(step))
+pub(crate) fn describe_completion(change: Change<'_>) -> String {
+    if change.keeps_voters() {
+        return "The change of learners is committed.".to_owned();
+    }
+    format!("{} is committed: the change is complete.", subject(change.step))
 }
 
 /// Names the [majorities](Facts::disjoint_majorities) of two leaders.

@@ -195,7 +195,7 @@ fn all_sentences<'a>(
     area: Rect,
 ) -> Vec<String> {
     let mut deletion = view.deletion_sentences_by(naming);
-    let completion = view.change_just_committed().map(|it| change::describe_completion(it.step));
+    let completion = view.change_just_committed().map(change::describe_completion);
     let newcomers = view.facts.leader.and_then(|leader| {
         let change = view.facts.change_at(leader, leader.pending_change()?)?;
         change::describe_newcomers(&view.facts, change)

@@ -15,7 +15,7 @@ pub(super) fn is_statement(line: &str) -> bool {
 /// What to type instead of a refused line that tries to open a session, or to lose a client's answer.
 pub(super) fn advise(line: &str) -> Option<String> {
     let (verb, rest) = first_word(line);
-    if is_one_of(verb, "session sessions") {
+    if is_one_of(verb, "session") && !is_one_of(rest, "on off") {
         return Some("to use a session, press c and number the command: bal+=10 c1:1".to_owned());
     }
     let is_answer = rest.split([' ', '>']).any(|word| is_one_of(word, ANSWER_WORDS));

@@ -2,13 +2,16 @@
 
 use super::super::super::state::{Role, Server};
 use super::{Judge, Moment};
-use granary::ids::NodeId;
+use granary::ids::{NodeId, NodeSet};
 use granary::log::wire::members_of;
 
 pub(super) const SENTENCES: &[(&str, Judge)] = &[
     ("C_new is committed: the change is complete", |m, _| m.up().any(|s| has_completed(s, true))),
     ("The new membership is committed: the change is complete", |m, _| {
         m.up().any(|s| has_completed(s, false))
+    }),
+    ("The change of learners is committed", |m, _| {
+        m.up().any(|s| has_completed(s, false) && keeps_voters(m, s))
     }),
     // `with_voters_as_servers` has reworded these.
     ("sN is a server only in an abandoned entry", are_discarded),
@@ -24,6 +27,13 @@ fn has_completed(s: &Server, is_by_joint_consensus: bool) -> bool {
     s.changed_at <= s.commit
         && are_joint.next() == Some(false)
         && are_joint.next().unwrap_or(false) == is_by_joint_consensus
+}
+
+/// Whether a server's last configuration has the voters of the one before it, which may be the first.
+fn keeps_voters(m: &Moment<'_>, s: &Server) -> bool {
+    let entries = s.memory.first(s.commit).iter().rev();
+    let mut voters = entries.filter_map(|it| Some(members_of(&it.payload)?.voters));
+    voters.next() == voters.next().or(Some(NodeSet::first(m.run.view().setup().nodes)))
 }
 
 fn are_discarded(m: &Moment<'_>, n: &[u64]) -> bool {
