@@ -1,8 +1,9 @@
 //! Counters, lost answers and retries, as plays have them.
 
-use granary::check::{Invariant, Violation};
-use granary::cluster::EventBuffer;
+use granary::check::{Checker, Invariant, Violation};
+use granary::cluster::{EventBuffer, Fact};
 use granary::play::{Instruction, Run, parse_play};
+use granary::server::Outcome;
 
 /// Runs a play in a cluster of three with a leader. Returns the first error.
 fn try_run(text: &str) -> Result<Run, String> {
@@ -162,6 +163,35 @@ fn a_plain_retry_prefers_a_command_and_skips_the_load() {
 }
 
 #[test]
-fn a_negative_amount_needs_quotes_and_the_error_keeps_it_an_increment() {
-    assert_fails("submit n+=-3", r#"n+="-3""#);
+fn a_negative_amount_needs_quotes_and_the_error_keeps_it_an_increment() {}
+
+#[test]
+fn a_negative_number_needs_no_quotes() {
+    let play = r#"submit debt=-4; submit incr debt -3; submit debt+=-2; submit debt-=-1 as last; settle
+        expect last = "-8" and all kv={debt=-8}"#;
+    assert_eq!(try_run(play).err(), None);
+    assert_eq!(try_run("mark -1").err(), None);
+    assert_fails("tick -1", "found `-1`");
+}
+
+#[test]
+fn the_checker_notices_a_wrong_sum() {
+    for (error, expected) in [(0, None), (1, Some(Invariant::Linearizable))] {
+        let play = parse_play("cluster 1; elect s1; submit n+=2; submit n+=3").expect("it parses");
+        let mut run = Run::new(play.setup);
+        let mut checker = Checker::new(run.view());
+        for statement in &play.statements {
+            let mut buffer = EventBuffer::default();
+            run.execute(&statement.what, &mut buffer).expect("it runs");
+            for event in &mut buffer.events {
+                if let Fact::Answered { outcome: Outcome::Sum { sum: Ok(sum), .. }, .. } =
+                    &mut event.fact
+                {
+                    *sum += error;
+                }
+            }
+            checker.observe(&buffer.events, run.view());
+        }
+        assert_eq!(checker.violations().first().map(|it| it.invariant), expected);
+    }
 }

@@ -66,7 +66,7 @@ impl Token<'_> {
 /// The kind of a token. The strings are boxed to keep tokens small, since a play can have a million tokens.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TokenKind<'a> {
-    /// Letters, digits, `_`, inner `.` and `-`, and `$i`.
+    /// Letters, digits, `_`, inner `.` and `-`, and `$i`. A `-` may also precede a leading digit.
     ///
     /// A string that is not UTF-8 has this kind too, because [`Self::Quoted`] can hold only text. It is stored as a `"`,
     /// which begins no word, and then one character from U+0000 to U+00FF for each byte.
@@ -269,7 +269,7 @@ impl<'a> LineReader<'a> {
 
     fn read_token(&mut self) -> Result<TokenKind<'a>, ParseError> {
         let rest = self.rest();
-        if starts_word(rest.as_bytes()) {
+        if starts_word(rest.as_bytes()) || matches!(rest.as_bytes(), [b'-', b'0'..=b'9', ..]) {
             return Ok(TokenKind::Word(Box::new(self.read_word())));
         }
         if rest.starts_with('"') {

@@ -183,7 +183,7 @@ fn plays_accept_delete_suggest_quotes_and_warn_of_one_group() {
     assert_eq!(parse_play("submit delete pet").unwrap(), parse_play("submit del pet").unwrap());
     for (play, quoted) in [
         ("tick; submit s2 city=New York", r#"`city="New York"`"#),
-        ("submit set temp -3 as cold", r#"`temp="-3"`"#),
+        ("submit set temp 3% as cold", r#"`temp="3%"`"#),
     ] {
         let error = parse_play(play).unwrap_err().to_string();
         assert!(error.contains(quoted), "{error}");

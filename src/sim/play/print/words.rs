@@ -45,8 +45,13 @@ pub(in crate::sim::play) fn value_text_quoted_if(
     bytes: &[u8],
     is_ambiguous: impl Fn(&str) -> bool,
 ) -> String {
-    let is_bare =
-        |text| bytes.len() <= BARE_WORD_BYTES_MAX && is_single_word(text) && !is_ambiguous(text);
+    // Negative numbers are quoted, because that is the form that every release prints and reads.
+    let is_bare = |text: &str| {
+        bytes.len() <= BARE_WORD_BYTES_MAX
+            && is_single_word(text)
+            && !text.starts_with('-')
+            && !is_ambiguous(text)
+    };
     match str::from_utf8(bytes) {
         Ok(text) if is_bare(text) => text.to_owned(),
         _ => string_literal(bytes),

@@ -408,7 +408,7 @@ fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
         let has_amount = cursor.is_quoted()
             || cursor
                 .peek_word()
-                .is_some_and(|word| word.starts_with(|it: char| it.is_ascii_digit()));
+                .is_some_and(|word| word.starts_with(|it: char| it.is_ascii_digit() || it == '-'));
         let by = if has_amount { need_amount(cursor, sign.into())? } else { sign.into() };
         return Ok(Request::Increment { key, by });
     }
