@@ -99,22 +99,22 @@ class Screen {
   }
 
   look(numbers) {
-    let front = this.ink, back = this.ground, weight = '';
-    Object.assign(this, { isDim: false, isUnderlined: false, isCrossedOut: false });
-    let isReversed = false;
     for (let at = 0; at < numbers.length; at++) {
-      const number = numbers[at], plain = number % 10 + (number >= 90 ? 8 : 0);
-      if (number === 1) weight = 'bold ';
-      else if (number === 2) this.isDim = true;
-      else if (number === 4) this.isUnderlined = true;
-      else if (number === 7) isReversed = true;
-      else if (number === 9) this.isCrossedOut = true;
+      const number = numbers[at], plain = number % 10 + (number >= 90 ? 8 : 0), { style } = this;
+      if (number === 0) this.style = { front: this.ink, back: this.ground, weight: '' };
+      else if (number === 1) style.weight = 'bold ';
+      else if (number === 2) style.isDim = true;
+      else if (number === 4) style.isUnderlined = true;
+      else if (number === 7) style.isReversed = true;
+      else if (number === 9) style.isCrossedOut = true;
       // `38;5;N`: one of the 256 colours.
-      else if (number === 38) front = this.colors[numbers[at += 2]];
-      else if (number === 48) back = this.colors[numbers[at += 2]];
-      else if (number >= 30 && number < 38 || number >= 90 && number < 98) front = this.colors[plain];
-      else if (number >= 40 && number < 48 || number >= 100) back = this.colors[plain];
+      else if (number === 38) style.front = this.colors[numbers[at += 2]];
+      else if (number === 48) style.back = this.colors[numbers[at += 2]];
+      else if (number === 39) style.front = this.ink;
+      else if (number >= 30 && number < 38 || number >= 90 && number < 98) style.front = this.colors[plain];
+      else if (number >= 40 && number < 48 || number >= 100) style.back = this.colors[plain];
     }
+    const { front, back, weight, isReversed } = this.style;
     [this.front, this.back] = isReversed ? [back, front] : [front, back];
     this.pen.font = weight + this.font;
   }
@@ -138,11 +138,11 @@ class Screen {
     pen.rect(x, y, width, high);
     pen.clip();
     pen.fillStyle = this.front;
-    pen.globalAlpha = this.isDim ? 0.6 : 1;
+    pen.globalAlpha = this.style.isDim ? 0.6 : 1;
     pen.textBaseline = 'middle';
     for (const [sign, x] of placed) if (sign !== ' ') this.sign(sign, x, y);
-    if (this.isUnderlined) pen.fillRect(x, y + high - 2, width, 1);
-    if (this.isCrossedOut) pen.fillRect(x, y + (high >> 1), width, 1);
+    if (this.style.isUnderlined) pen.fillRect(x, y + high - 2, width, 1);
+    if (this.style.isCrossedOut) pen.fillRect(x, y + (high >> 1), width, 1);
     pen.restore();
   }
 

@@ -24,6 +24,8 @@ const FOREGROUND_BASE: u8 = 30;
 const BACKGROUND_BASE: u8 = 40;
 /// Added to a base, gives the code that introduces an indexed or an RGB colour.
 const EXTENDED_OFFSET: u8 = 8;
+/// Added to a base, it selects the terminal's default colour.
+const DEFAULT_OFFSET: u8 = 9;
 /// Added to a base, gives the code of the first bright colour.
 const BRIGHT_OFFSET: u8 = 60;
 /// The parameter that says whether an extended colour is given by its index or as RGB.
@@ -100,10 +102,7 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
                     write_cursor_move(row, column, out);
                 }
                 let style = CellStyle::of(cell);
-                if current_style != Some(style) {
-                    write_style(style, out);
-                    current_style = Some(style);
-                }
+                write_style_change(current_style.replace(style), style, out);
                 if cell_columns > 1 && emoji_sequence(cell.symbol()).is_some() {
                     may_have_wrapped |=
                         write_emoji_sequence(cell.symbol(), (row, column), new.area, out);
@@ -182,32 +181,48 @@ fn write_style(style: CellStyle, out: &mut String) {
     out.push_str("\x1b[0");
     for (modifier, code) in MODIFIERS {
         if style.modifiers.contains(modifier) {
-            push_parameters(&[code], out);
+            out.push(';');
+            push_number(code.into(), out);
         }
     }
     for (color, base) in [(style.foreground, FOREGROUND_BASE), (style.background, BACKGROUND_BASE)]
     {
-        let extended = base + EXTENDED_OFFSET;
-        match color {
-            Color::Reset => {}
-            Color::Indexed(index) => push_parameters(&[extended, INDEXED_MODE, index], out),
-            Color::Rgb(red, green, blue) => {
-                push_parameters(&[extended, RGB_MODE, red, green, blue], out);
-            }
-            _ => match ansi_index(color) {
-                Some(index @ 0..8) => push_parameters(&[base + index], out),
-                Some(index) => push_parameters(&[base + BRIGHT_OFFSET + index - 8], out),
-                None => {}
-            },
+        if color != Color::Reset {
+            out.push(';');
+            push_color(color, base, out);
         }
     }
     out.push('m');
 }
 
-fn push_parameters(parameters: &[u8], out: &mut String) {
-    for &parameter in parameters {
+/// Like [`write_style`], but shorter if only the foreground changes, as it does at most changes of style.
+fn write_style_change(old: Option<CellStyle>, new: CellStyle, out: &mut String) {
+    match old {
+        Some(old) if old == new => {}
+        Some(old) if new == (CellStyle { foreground: new.foreground, ..old }) => {
+            out.push_str("\x1b[");
+            push_color(new.foreground, FOREGROUND_BASE, out);
+            out.push('m');
+        }
+        _ => write_style(new, out),
+    }
+}
+
+fn push_color(color: Color, base: u8, out: &mut String) {
+    let extended = base + EXTENDED_OFFSET;
+    let (first, rest): (u8, &[u8]) = match color {
+        Color::Indexed(index) => (extended, &[INDEXED_MODE, index]),
+        Color::Rgb(red, green, blue) => (extended, &[RGB_MODE, red, green, blue]),
+        _ => match ansi_index(color) {
+            Some(index @ 0..8) => (base + index, &[]),
+            Some(index) => (base + BRIGHT_OFFSET + index - 8, &[]),
+            None => (base + DEFAULT_OFFSET, &[]),
+        },
+    };
+    push_number(first.into(), out);
+    for &parameter in rest {
         out.push(';');
-        push_number(usize::from(parameter), out);
+        push_number(parameter.into(), out);
     }
 }
 

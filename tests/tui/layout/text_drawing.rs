@@ -115,7 +115,9 @@ fn incremental_updates_give_the_same_screen_as_a_full_redraw() {
             let text = ["a", " ", "漢", "b漢字", "★e\u{301}", "    "][usize::from(one_of(6))];
             let color =
                 [Color::Blue, Color::Indexed(74), Color::Rgb(1, 20, 255)][usize::from(one_of(3))];
-            let style = [PLAIN, Style::new().fg(color).bold()][usize::from(one_of(2))];
+            let [letters, ground] = [Style::new().fg(color), Style::new().bg(color)];
+            let style = [PLAIN, letters, letters.bold(), ground, ground.fg(Color::Red)]
+                [usize::from(one_of(5))];
             let area = next.area;
             Pen::on(&mut next, area, row, &Theme::default()).skip(skipped).text(text, style);
         }
@@ -127,7 +129,7 @@ fn incremental_updates_give_the_same_screen_as_a_full_redraw() {
         for at in 0..width * height {
             let cell = |screen: &vt100::Screen| {
                 let cell = screen.cell(at / width, at % width).expect("it is on the screen");
-                (cell.contents().trim_end().to_owned(), cell.fgcolor(), cell.bold())
+                (cell.contents().trim_end().to_owned(), cell.fgcolor(), cell.bgcolor(), cell.bold())
             };
             assert_eq!(cell(one.screen()), cell(other.screen()), "round {round}, cell {at}");
         }
@@ -171,4 +173,19 @@ fn a_joined_emoji_at_the_right_edge_leaves_the_other_rows_intact() {
     let terminal = emulate(output.as_bytes(), (8, 2));
     let rows: Vec<_> = terminal.screen().rows(0, 5).collect();
     assert_eq!(rows, ["Upper", "Lower"]);
+}
+
+#[test]
+fn a_colour_that_stays_is_not_written_again() {
+    let blank = Buffer::empty(Rect::new(0, 0, 4, 1));
+    let (mut frame, mut output) = (blank.clone(), String::new());
+    let ground = Style::new().bg(Color::Indexed(234));
+    for (column, style) in (0..).zip([ground.red(), ground.blue(), ground, ground.bold()]) {
+        frame.set_string(column, 0, "a", style);
+    }
+    write_changes(&blank, &frame, &mut output);
+    assert_eq!(
+        output.replace('\x1b', " "),
+        " [1;1H [0;31;48;5;234ma [34ma [39ma [0;1;48;5;234ma [0m"
+    );
 }
