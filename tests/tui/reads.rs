@@ -190,7 +190,7 @@ fn a_read_by_lease_is_one_step_and_now_says_who_has_the_lease() {
         &now(&mut window),
         &[
             "s1 has answered the read by its lease. ✓ s2 and s3 replied",
-            "of its 8 ticks had passed",
+            "of the lease's 8 ticks had passed",
         ],
     );
     window.line("isolate s1; tick 7; read s1 x").misses("has a lease");
@@ -278,4 +278,19 @@ fn the_checklist_does_not_tick_off_a_commit_that_came_after_the_round_began() {
 fn a_lease_has_no_margin_without_its_rules() {
     let line = format!("{STORED}; set lease on; break lease-from-sending; tick 6");
     assert!(!why(after(3, &line).keys("1")).contains("margin"));
+}
+
+#[test]
+fn now_returns_to_the_cluster_after_a_read_is_answered() {
+    let line = format!("{STORED}; set followerreads on; read s3 x; settle; tick 9");
+    assert_has(&now(&mut after(3, &line)), &["all servers agree"]);
+}
+
+#[test]
+fn an_increment_that_is_answered_without_its_sum_makes_no_read_stale() {
+    let line = format!("{STORED}; break answer-when-committed; submit x+=1");
+    let mut window = after(3, &line).sized(120, 30);
+    window.keys("Enter").line("peek s2 x").sees("value 1").misses("stale");
+    let line = format!("{STORED}; isolate s2; submit x+=1; settle; peek s2 x");
+    after(3, &line).sized(120, 30).sees("stale");
 }

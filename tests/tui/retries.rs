@@ -6,7 +6,8 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::first_task;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::assert_is_reproduced;
-use granary::ids::NodeId;
+use granary::explain::WhyQuestion;
+use granary::ids::{Index, NodeId};
 use granary::session::Simulation;
 use granary::session::journal::FileChange;
 use granary::tui::state::Pane;
@@ -68,6 +69,20 @@ fn why_gives_the_reason_for_a_skip() {
     let mut window = after(3, &OVERWRITTEN.replace("s4", "s2")).sized(160, 40);
     window.line("submit tea=hot c7:3").keys("n n").sees("because #4 is c7:3, and c7's command 3");
     window.keys("n").sees("s1 and s3 skip #4").sees("because #4 is c7:3");
+}
+
+#[test]
+fn why_says_that_a_committed_entry_was_skipped() {
+    let window = after(5, &format!("{OVERWRITTEN}; submit tea=hot c7:3; settle"));
+    let why = |index| {
+        let question = WhyQuestion::NotCommitted(Index(index), Some(NodeId(2)));
+        window.app.simulation.why(question).lines().join("\n")
+    };
+    assert_has(
+        &why(4),
+        "s2 has skipped #4: c7's command 3 was already applied at #2 (§8, diss. 6.3)",
+    );
+    assert!(!why(2).contains("skipped"), "{}", why(2));
 }
 
 #[test]

@@ -17,3 +17,11 @@ pub(crate) fn session_of_write(
     let is_write = decode_command(bytes).ok()?.is_write();
     Some(serial).zip(node.store().last_applied_for(serial.client)).filter(|_| is_write)
 }
+
+/// Like [`session_of_write`], but only if the session shows that the write was skipped.
+pub(crate) fn session_of_skipped(
+    node: NodeView<'_>,
+    entry: Entry<'_>,
+) -> Option<(Serial, SessionEntry)> {
+    session_of_write(node, entry).filter(|(_, session)| session.by < entry.index)
+}

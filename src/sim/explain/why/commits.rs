@@ -17,8 +17,9 @@ use crate::raft::transport::Message;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::claim::Claim;
+use crate::sim::explain::facts::retries::session_of_skipped;
 use crate::sim::explain::facts::{UncommittedReason, acknowledges};
-use crate::sim::explain::wording::explain_in;
+use crate::sim::explain::wording::{describe_session, explain_in};
 
 /// Explains why the entry at `index` is or is not committed. `named_node`, if given, selects whose entry is meant.
 pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<NodeId>) -> Answer {
@@ -33,6 +34,14 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
     if cx.facts.is_committed(entry) {
         answer.question = format!("why is #{index} committed?");
         explain_committed(cx, entry, &mut answer);
+        if let Some((serial, session)) = session_of_skipped(owner, entry) {
+            let text = format!(
+                "{} has skipped #{index}: {}",
+                owner.id(),
+                describe_session(serial, session)
+            );
+            answer.add_rule_reason(RuleName::RetryAppliesOnce, text);
+        }
         loss::add_reason(index, loss::outlook(&cx.facts, entry), &mut answer);
         return answer;
     }

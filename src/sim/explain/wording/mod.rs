@@ -139,7 +139,10 @@ pub(crate) fn refusals_after_voting(voters: NodeSet) -> String {
 }
 
 /// Why a command with this serial number is skipped.
-fn describe_session(serial: Serial, SessionEntry { number, by }: SessionEntry) -> String {
+pub(super) fn describe_session(
+    serial: Serial,
+    SessionEntry { number, by }: SessionEntry,
+) -> String {
     let later = if number > serial.number { "later " } else { "" };
     format!("c{}'s {later}command {number} was already applied at #{by}", serial.client)
 }

@@ -56,7 +56,12 @@ impl ReadReport {
             ReadBasis::Lease { age, ticks } => {
                 let steps = vec![
                     (Done, format!("{voters} replied to heartbeat round {}", proof.round)),
-                    (Done, format!("on {server}'s clock, {age} of its {ticks} ticks had passed")),
+                    (
+                        Done,
+                        format!(
+                            "on {server}'s clock, {age} of the lease's {ticks} ticks had passed"
+                        ),
+                    ),
                 ];
                 (" by its lease".to_owned(), steps)
             }

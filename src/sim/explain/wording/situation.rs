@@ -18,7 +18,7 @@ use crate::sim::explain::facts::Facts;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::links::{FaultyLink, LinkFault, as_one_way, has_filtered_link};
-use crate::sim::explain::facts::retries::session_of_write;
+use crate::sim::explain::facts::retries::session_of_skipped;
 use crate::sim::explain::facts::situation::{LeaderNews, Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
 
@@ -288,8 +288,8 @@ fn describe_commit(
         }
         Payload::Command(_) => name_write(context, entry, naming),
     };
-    let session = context.facts.view.node(leader).and_then(|it| session_of_write(it, entry));
-    if let Some((serial, session)) = session.filter(|(_, session)| session.by < entry.index) {
+    let session = context.facts.view.node(leader).and_then(|it| session_of_skipped(it, entry));
+    if let Some((serial, session)) = session {
         let reason = describe_session(serial, session);
         return vec![format!("{leader} has committed {name}, but skips it."), format!("{reason}.")];
     }

@@ -39,10 +39,11 @@ impl Judge<'_> {
         self.leadership(row, s)?;
         self.timer(row, s)?;
         self.refusals(row, s)?;
-        if let Some(rate) = row.clock_rate {
-            let node = self.run.view().node(row.server).expect("it has a row");
-            same("the clock's rate", &rate, &node.clock_rate())?;
-            demand!(self.sees_all() && s.up, "it cannot know its own clock's rate");
+        let rate = self.clock_rate(s);
+        let drifts = rate != 1000 && self.run.view().nodes().any(|it| it.clock_rate() != rate);
+        if self.is_observer() || row.clock_rate.is_some() {
+            let is_told = drifts && s.up && self.sees_all();
+            same("the clock's rate", &row.clock_rate, &is_told.then_some(rate))?;
         }
         demand!(row.tag.is_none() && !row.is_pointed_at, "no text points at it");
         if self.is_exact() {

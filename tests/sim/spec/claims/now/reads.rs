@@ -88,7 +88,7 @@ pub(super) const SENTENCES: &[(&str, Judge)] = &[
         )
     }),
     (
-        "✓ on sN's clock, N of its N ticks had passed",
+        "✓ on sN's clock, N of the lease's N ticks had passed",
         |m, n| matches!(last_answer(m).1.basis, ReadBasis::Lease { age, ticks } if n.ends_with(&[age, ticks]) && age < ticks),
     ),
     ("sN has a lease, so it answers reads at once", |m, n| answers_by_lease(m, n[n.len() - 1])),
