@@ -193,6 +193,18 @@ fn no_commit_waits_for_a_replacement() {
 }
 
 #[test]
+fn a_replacement_is_not_offered_if_the_newcomer_may_never_catch_up() {
+    for (line, obstacle) in [
+        ("crash s2 s3", "(the leader is not ready)"),
+        ("lose s1->* append", "(the leader has a faulty link)"),
+        ("hold *->s1 append-reply", "(the leader has a faulty link)"),
+    ] {
+        let mut window = after(3, &format!("elect s1; settle; {line}")).sized(120, 50);
+        assert!(window.keys("3 A").row("replace it").contains(obstacle), "{}", window.shown());
+    }
+}
+
+#[test]
 fn the_members_box_says_when_commits_wait_for_newcomers() {
     let stored = "elect s1; settle; submit city=Oslo; settle";
     for (line, text) in
@@ -204,13 +216,14 @@ fn the_members_box_says_when_commits_wait_for_newcomers() {
     let mut window = after(3, &format!("{stored}; members s1 s4 s5")).sized(120, 40);
     window.keys("v").press_until("v", |it| it.layout().place(Pane::Time).is_some());
     window.misses("─ Members ─").sees("Commits wait until newcomers catch up");
-    for line in [
-        "members s1 s2 s3 s4 s5",
-        "learner s4; settle; members s1 s4 s5",
-        "members s1 s4 s5; crash s4 s5",
+    for (line, new) in [
+        ("members s1 s2 s3 s4 s5", 3),
+        ("learner s4; settle; members s1 s4 s5", 2),
+        ("members s1 s4 s5; crash s4 s5", 2),
     ] {
+        let takes = &format!("Committing it takes 2 of the old voters and {new} of the new.");
         let mut window = after(3, &format!("{stored}; {line}")).sized(200, 50);
-        window.sees("Committing it takes 2 of the old voters and").misses("Commits wait");
+        window.sees(takes).misses("Commits wait");
     }
 }
 
@@ -244,6 +257,19 @@ fn time_draws_a_change_as_figure_11_does() {
         assert_eq!(configuration_lanes(&mut window), ["-=|committed", "-=|", "=|"]);
         window.line("remove s4; tick 8; snapshot all");
         assert!(!pane_text(&mut window, Pane::Time).contains("C_old"), "{}", window.shown());
+    }
+}
+
+#[test]
+fn time_drops_the_lanes_after_a_later_change_whenever_changes_apply() {
+    let (off, on) = ("break config-when-appended", "mend config-when-appended");
+    for (first, second) in [(off, off), (off, on), (on, off)] {
+        let line = format!(
+            "elect s1; settle; {first}; members s1 s2 s3 s4; settle; {second}; remove s4; tick 8"
+        );
+        let mut window = after(3, &line).sized(120, 40);
+        window.keys("v").press_until("v", |it| it.layout().place(Pane::Time).is_some());
+        assert!(!pane_text(&mut window, Pane::Time).contains("C_new"), "{}", window.shown());
     }
 }
 

@@ -66,7 +66,8 @@ pub enum MarkKind {
     },
     /// A leader appended `C_old,new` or `C_new`.
     Configuration(JointStep, LogPosition),
-    /// A leader adopted the members of an entry that it had appended, whatever the kind of change.
+    /// A leader adopted the members of an entry that it had appended, whatever the kind of change. With
+    /// `config-when-appended` off, a server adopted committed ones.
     Reconfigured,
     /// This server started from its disk.
     Restart(NodeId),
@@ -253,7 +254,10 @@ fn mark_kind(event: &ClusterEvent) -> Option<MarkKind> {
         &Fact::Node(Event::Appended { joint: IfJoint(Some(step)), last: index, term, .. }) => {
             MarkKind::Configuration(step, LogPosition { index, term })
         }
-        Fact::Node(Event::Configured { why: MembersCause::Appended, .. }) => MarkKind::Reconfigured,
+        Fact::Node(Event::Configured {
+            why: MembersCause::Appended | MembersCause::Committed,
+            ..
+        }) => MarkKind::Reconfigured,
         Fact::Restarted { .. } => MarkKind::Restart(event.node?),
         Fact::Sent { number, to, term, brief } if !brief.kind().is_routine() => {
             MarkKind::Sent { number: *number, from: event.node?, to: *to, term: *term }

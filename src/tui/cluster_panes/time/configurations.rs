@@ -47,16 +47,18 @@ pub(super) fn stages(view: &View<'_>) -> Vec<Stage> {
     let Some((start, age)) = starts.max() else { return Vec::new() };
     let mut since: Vec<_> = marks().take(age + 1).copied().collect();
     since.reverse();
+    let is_other_change = |pair: &[Mark]| {
+        pair[1].what == MarkKind::Reconfigured
+            && !matches!(pair[0].what, MarkKind::Configuration(..))
+    };
+    if since.windows(2).any(is_other_change) {
+        return Vec::new();
+    }
 
     let checker = view.simulation.history().current_run().checker();
     let mut stages = Vec::new();
-    let mut other_changes = 0;
     for (position, &appended) in since.iter().enumerate() {
-        let MarkKind::Configuration(step, entry) = appended.what else {
-            other_changes += i32::from(appended.what == MarkKind::Reconfigured);
-            continue;
-        };
-        other_changes -= 1;
+        let MarkKind::Configuration(step, entry) = appended.what else { continue };
         if entry.recency() < start {
             continue;
         }
@@ -75,7 +77,7 @@ pub(super) fn stages(view: &View<'_>) -> Vec<Stage> {
         let row = if step == JointStep::Begin { JOINT_ROW } else { NEW_ROW };
         stages.push(Stage { row, appended, fate });
     }
-    if other_changes > 0 { Vec::new() } else { stages }
+    stages
 }
 
 impl Canvas<'_> {

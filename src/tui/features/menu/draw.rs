@@ -11,6 +11,7 @@ use crate::sim::cluster::action::{
     NodeSelector, Pick, Request, RequestTarget,
 };
 use crate::sim::cluster::{Action, ClusterView, NodeView};
+use crate::sim::explain::facts::links::has_filtered_link;
 use crate::sim::play::print::{action_text, statement_text, value_text};
 use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::sim::play::verbs::{verb_named, verb_of};
@@ -399,6 +400,10 @@ impl MenuBuilder<'_> {
             obstacle_if(new_server.0 > SERVERS_MAX, format!("{SERVERS_MAX} at most")),
             obstacle,
             obstacle_if(!leader.is_some_and(is_ready), "the leader is not ready"),
+            obstacle_if(
+                leader.is_some_and(|it| has_filtered_link(self.view.cluster, it.id())),
+                "the leader has a faulty link",
+            ),
         ]);
         let addition = leader.map_or(Index::ZERO, |it| it.log().last_index()).next();
         let line = format!(
