@@ -24,6 +24,20 @@ jobs:
       - run: .ci/prepare-runner
       - run: .ci/run
 
+  # Beside `.ci/run`, because the two together would take too long.
+  long:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    env:
+      GRANARY_LONG: 1
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: .ci/prepare-runner
+      - run: .ci/test
+      - run: .ci/page
+
   tests:
     strategy:
       fail-fast: false

@@ -1,5 +1,4 @@
-//! Short and long forms of the random and exhaustive tests. `cargo test` runs the short ones; `.ci/run` sets
-//! `GRANARY_LONG=1`.
+//! Short and long forms of the random and exhaustive tests. `GRANARY_LONG=1` selects the long ones.
 
 /// The size of a test: its number of seeds, runs or states.
 pub fn short_or_long<T>(short: T, long: T) -> T {
