@@ -163,7 +163,9 @@ fn a_plain_retry_prefers_a_command_and_skips_the_load() {
 }
 
 #[test]
-fn a_negative_amount_needs_quotes_and_the_error_keeps_it_an_increment() {}
+fn the_advice_to_quote_an_amount_keeps_it_an_increment() {
+    assert_fails("submit n+=+3", r#"n+="+3""#);
+}
 
 #[test]
 fn a_negative_number_needs_no_quotes() {

@@ -24,7 +24,7 @@ const FOREGROUND_BASE: u8 = 30;
 const BACKGROUND_BASE: u8 = 40;
 /// Added to a base, gives the code that introduces an indexed or an RGB colour.
 const EXTENDED_OFFSET: u8 = 8;
-/// Added to a base, it selects the terminal's default colour.
+/// Added to a base, gives the code of the terminal's default colour.
 const DEFAULT_OFFSET: u8 = 9;
 /// Added to a base, gives the code of the first bright colour.
 const BRIGHT_OFFSET: u8 = 60;
@@ -195,7 +195,7 @@ fn write_style(style: CellStyle, out: &mut String) {
     out.push('m');
 }
 
-/// Like [`write_style`], but shorter if only the foreground changes, as it does at most changes of style.
+/// Like [`write_style`], but shorter if only the foreground changes.
 fn write_style_change(old: Option<CellStyle>, new: CellStyle, out: &mut String) {
     match old {
         Some(old) if old == new => {}
