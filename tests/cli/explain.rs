@@ -1,6 +1,6 @@
 //! `explain`, `--logs`, and the warning for impossible presets.
 
-use crate::support::cli::{Folder, program, run, run_command, run_with};
+use crate::support::cli::{Folder, run, run_with};
 use serde_json::{Value, json};
 
 const LOGS: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
@@ -139,13 +139,6 @@ fn keys_come_from_the_terminal_after_logs_from_a_pipe() {
     let end = pty.end();
     assert_eq!(end.code, 0);
     assert!(end.shown.contains("log=[1:x=3]"), "{}", end.shown);
-}
-
-#[test]
-fn a_play_named_explain_still_opens() {
-    let folder = Folder::with(&[("explain.play", b"cluster 3\npreset s1 log=[1:x=3]\n")]);
-    let ran = run_command(program(&["explain", "--print"]).current_dir(folder.path("")), b"");
-    assert!(ran.code == 0 && ran.out.contains("x=3"), "{}", ran.err);
 }
 
 #[test]

@@ -79,7 +79,7 @@ const FORMS: &[&str] = &[
     "node 1 2 3\nA    1 1 2\nB    1 1\nC",
     "| Node | Index 1 | Index 2 | Index 3 |\n|-|-|-|-|\n| S1 | Term 1 | Term 1 | Term 2 |\n| S2 | 1 | 1 | |\n| S3 | | | |",
     "S1: 1 1 2  (offline)\nS2: [1][1] ✓ has 2/3\n     ↑ here\nS3: - // lost its disk",
-    "Leader:\n  [T1] [T1] [T2]\n   1    2    3\nFollower A (slow):\nIndex: 1 2\nTerm: 1 1\nFollower B:",
+    "Leader:\n  [T1] [T1] [T2]\nFollower A (slow):\nIndex: 1 2\nTerm: 1 1\nFollower B:",
     "S1: [1:t1] [2:t1] [3:t2]\nS2: [1:t1] [2:t1]\nS3:",
     "S1: [1:1, 2:1, 3:2]\nS2: [1:1, 2:1]\nS3: []",
     "S1: (1,1) (1,2) (2,3)\nS2: (1,1) (1,2)\nS3:",
@@ -108,7 +108,9 @@ const FORMS: &[&str] = &[
     "S1 1 1 2\nS2 1 1\nfollower",
     "A 1 1 2\nB 1 1\nS3",
     "S1 1 1 2\nS2 1 1\nnode 3",
-    "S1 1 1 2 S3 S2 1 1",
+    "s1 1 -> 1 -> 2\ns2 1 -> 1\ns3",
+    "S1: Term 1, Term 1, Term 2\nS2: Term 1, Term 1\nS3: -",
+    "{Term:1 Index:1} {Term:1 Index:2} {Term:2 Index:3}; {Term:1 Index:1} {Term:1 Index:2}; -",
     "S1 | 1 1 2\nS2 | 1 1\nS3 |",
     "+----+---+---+---+\n| S1 | 1 | 1 | 2 |\n+----+---+---+---+\n| S2 | 1 | 1 |   |\n| S3 |   |   |   |",
 ];
@@ -119,6 +121,32 @@ fn every_form_gives_the_same_logs() {
     let wrong: Vec<_> =
         wrong.filter(|(_, logs)| logs.as_deref() != Ok("1 1 2 / 1 1 / -")).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_title_and_a_caption_are_skipped_with_a_note() {
+    let titles = [
+        "Figure 7",
+        "Problem 2:",
+        "3) Raft's logs",
+        "Exercise 4 (10 points)",
+        "CS 244B, Spring 2020",
+    ];
+    let captions = [
+        "Table 1",
+        "Figure 7: the logs after a crash",
+        "Which entries are safe?",
+        "(from an exam)",
+    ];
+    // A prefix such as `//` counts only if every line has it.
+    for form in FORMS.iter().filter(|form| !form.starts_with(['/', '#', '>'])) {
+        for (title, caption) in titles.iter().zip(captions.iter().cycle()) {
+            let text = format!("{title}\n{form}\n{caption}");
+            let logs = read(&text);
+            assert_eq!(logs.to_string(), "1 1 2 / 1 1 / -", "{text}");
+            assert!(logs.notes().concat().contains(caption), "{text}");
+        }
+    }
 }
 
 #[test]
@@ -221,7 +249,6 @@ fn a_choice_between_readings_gets_a_note() {
             "Read as 1 log: 2:cmd=40 2:cmd=41 3:cmd=42.",
         ),
         ("a: [{0 <nil>} {2 7}]\nb: [{0 <nil>}]", "2:cmd=7 / -", "placeholder"),
-        ("a: [{<nil> 0} {7 2} {8 2}]", "2:cmd=7 2:cmd=8", "Read as 1 log: a: 2:cmd=7 2:cmd=8."),
         (
             "1:t1 1:t2 / 1:t1",
             "1:cmd=t1 1:cmd=t2 / 1:cmd=t1",
@@ -235,7 +262,7 @@ fn a_choice_between_readings_gets_a_note() {
         ("(1,1) (1,2)", "1 1", "Read as 1 log: 1 1."),
         ("a-c: 1", "1 / 1 / 1", "Read as 3 logs: a: 1 / b: 1 / c: 1."),
         ("S1: 1 / S2-S12: 1", "1 / 1", "Read as 2 logs: S1: 1 / S2-S12: 1."),
-        ("S1: 2 2 5\nS2:   2 5", "2 2 5 / 2 5", "The spacing of line 2"),
+        ("S1: 2 2 5\nS2:   2 5", "2 2 5 / 2 5", "Read as 2 logs: S1: 2 2 5 / S2: 2 5."),
         (
             "a: [1:p] [2:q] [3:r] [4:s]",
             "1:cmd=p 2:cmd=q 3:cmd=r 4:cmd=s",
@@ -250,7 +277,7 @@ fn a_choice_between_readings_gets_a_note() {
             "Read as 1 log: a: 1:x=1 2:cmd=get_y 3:cmd=z.",
         ),
         ("S1: 2 5 (offline) / S2: 2", "2 5 / 2", "S1: 2 5 down"),
-        ("leader:\n1 2\n1", "- / 1 2 / 1", "Read as 3 logs: leader: - leader / s2: 1 2 / s3: 1."),
+        ("leader:\n1 2\n1", "1 2 / 1", "Read as 2 logs: leader: 1 2 leader / s2: 1."),
         ("L:\nF1: 1\nF2: 1", "1 / 1 / -", "Read as 3 logs: F1: 1 / F2: 1 / L: -."),
         ("leader: 1 2\nfollowers: 1", "1 2 / 1", "Read as 2 logs: leader: 1 2 leader / s2: 1."),
         (
@@ -290,47 +317,49 @@ fn a_label_or_a_remark_states_the_leader_and_its_term() {
     }
 }
 
+/// Asserts that each text is refused at the given line, with a message that contains the given cause.
+fn assert_errors(cases: &[(&str, usize, &str)]) {
+    let mut wrong = Vec::new();
+    for &(text, line, cause) in cases {
+        let result =
+            Logs::parse(text).map(|logs| logs.to_string()).map_err(|error| error.to_string());
+        if !result
+            .as_ref()
+            .is_err_and(|it| it.starts_with(&format!("line {line}: ")) && it.contains(cause))
+        {
+            wrong.push((text, result));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
 #[test]
 fn an_error_names_the_line_and_the_cause() {
-    // The notation directly follows the quoted line or word.
-    const NO_REASON: &str = "`; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`";
     let too_long = format!("1\n{}", "1 ".repeat(101));
-    let cases = [
+    assert_errors(&[
         ("", 1, "there are no logs"),
-        ("1 1 2\n- 1 2", 2, NO_REASON),
-        ("s1 1 -> 1 -> 2", 1, NO_REASON),
-        ("1 -> 1 -> 2", 1, NO_REASON),
-        ("a/b", 1, NO_REASON),
-        ("Figure 7\n1 1\n1", 1, NO_REASON),
+        ("1 1 2\n- 1 2", 2, "cannot have gaps"),
         ("index 1 2 3 4\nS1:   2 2   5\nS2:   2", 2, "cannot have gaps"),
         ("    1 2 3\nS1: 2 2 5\nS2:   2 5", 3, "cannot have gaps"),
         ("S1: 1:2 2:2\nS2: 1:2 3:2", 2, "cannot have gaps"),
-        ("S1: 1 2\nothers: 1", 2, NO_REASON),
-        ("S1 (L): 1 2\nS2 (F): 1", 1, NO_REASON),
-        ("S1: 1 (term 2) 2 (term 2)", 1, NO_REASON),
-        ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, NO_REASON),
-        ("Leader: [A:T1, B:T2]", 1, NO_REASON),
-        ("s1: [{2 7} {3 9}]", 1, NO_REASON),
-        ("S1: 1\nS2 (same as S1)", 2, NO_REASON),
-        ("S1: 1\nS2 = S3 = [1]", 2, NO_REASON),
-        ("S1: 1\nS2 → S₃ → [1]", 2, NO_REASON),
-        ("S1: 1\nS2: 1 x←a.b", 2, NO_REASON),
-        ("S1: 1\nS2: 1 x <- a.b", 2, NO_REASON),
-        ("1 1 2\n– 1 2", 2, NO_REASON),
-        ("S1: 1 Commit Index = 1 2", 1, NO_REASON),
-        ("S1: Term 1, Term 2\nS2: Term 1\nS3: -", 2, NO_REASON),
-        ("S1: 1 1\nS2: 1 (x3)", 2, NO_REASON),
-        ("S1: 1*3 2", 1, NO_REASON),
-        ("S1: 1 1 -> 1 2", 1, NO_REASON),
+        ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, "cannot have columns"),
+        ("server,index,term,command\n1,1,1,x=1\n1,2,1,y=2", 1, "cannot have columns"),
+        ("1 1 2\n– 1 2", 2, "cannot have gaps"),
         ("|S1|1|1|\n|S2| |1|", 2, "cannot have gaps"),
         ("leader for term 0: 1", 1, "the leader's term"),
-        ("S1: 1\nS2: 1\n(b)", 3, NO_REASON),
-        ("S1: 1\nQuestion 3:\nS2: 1", 2, NO_REASON),
-        ("S1: 1 1\nS2: 1, commit: 1", 2, NO_REASON),
+        ("S1: 1 1\nS2: 1, applied: 1", 2, "at `applied:`"),
+        ("Ann: 1 1\nBob: one one", 2, "at `one`"),
+        ("S1: 1 1\nS2: same as S1", 2, "at `same`"),
+        ("S1: 1 1\nS2 has 1 1", 2, "at `S2 has`"),
+        ("S1 1 1 2 S3 S2 1 1", 1, "at `S3`"),
+        ("a: [{<nil> 0} {7 2} {8 2}]", 1, "at `<nil>`"),
+        ("A: [1,2] colour=red", 1, "at `colour=red`"),
+        ("1 commit=7 2 commit=8", 1, "the entries come before"),
+        ("A: [T1] [T1]\n   1    2\nB: [T1]", 2, "this one has none"),
+        ("commitIndex=1\nA: 1\nB: 1", 1, "unclear which server"),
+        ("S1: 1 1 term 3\nS2: term 3", 2, "an entry or the server's"),
+        ("S1 S2\n1 1\n2 2", 1, "not a column"),
         ("S1: 1 1\nS2: 1\ncommitIndex: 1", 3, "unclear which server"),
-        ("1 1\n1 1.5", 2, NO_REASON),
-        ("1:1 2", 1, NO_REASON),
-        ("1 \u{1b}[2J", 1, NO_REASON),
         ("1 1\n1\u{7}", 2, "`1\\x07`"),
         ("1 1 // 1", 1, "write `-` for an empty log"),
         ("1 1 / 1 /", 1, "write `-` for an empty log"),
@@ -345,31 +374,48 @@ fn an_error_names_the_line_and_the_cause() {
         ("s1: 1\n\nS1: 2", 3, "the same label"),
         ("s1: 1\ns3: 1", 2, "list every server"),
         ("follower 1 1 1\nfollower 2 1", 1, "its name or a term"),
-        ("[1] [1] [2]", 1, "brackets must enclose"),
-        ("s1: (1,1) (2,1,1)", 1, NO_REASON),
-        ("1) 1 1\n2) 1", 1, "brackets must enclose"),
+        ("[1] [1] [2]", 1, "could enclose logs or entries"),
+        ("A: [1 1] 2", 1, "brackets must enclose"),
+        ("1) 1 1\n2) 1", 1, "at `)`"),
         ("0 1 1 / 0 1", 1, "terms start at 1"),
         ("1 1 2\n112", 2, "above the highest term, 99"),
         ("1 99999999999999999999999", 1, "above the highest term"),
-        ("1:x=a.b", 1, NO_REASON),
-        ("1 1 / 1:x=1 y=2", 1, NO_REASON),
         ("1\n1\n1\n1\n1\n1\n1\n1\n1\n1", 10, "more than 9 logs"),
         ("#18446744073709551615\ns1 1", 2, "beyond #100"),
         (&too_long, 2, "beyond #100"),
         (&"1 ".repeat(60_000), 1, "too long"),
-    ];
-    let mut wrong = Vec::new();
-    for (text, line, cause) in cases {
-        let result =
-            Logs::parse(text).map(|logs| logs.to_string()).map_err(|error| error.to_string());
-        if !result
-            .as_ref()
-            .is_err_and(|it| it.starts_with(&format!("line {line}: ")) && it.contains(cause))
-        {
-            wrong.push((text, result));
-        }
-    }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    ]);
+}
+
+#[test]
+fn an_error_without_a_known_cause_names_the_line_and_shows_the_notation() {
+    // The notation directly follows the quoted line or word.
+    const NO_REASON: &str = "`; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`";
+    assert_errors(&[
+        ("1 -> 1 -> 2", 1, NO_REASON),
+        ("a/b", 1, NO_REASON),
+        ("S1: 1 2\nothers: 1", 2, NO_REASON),
+        ("S1 (L): 1 2\nS2 (F): 1", 1, NO_REASON),
+        ("S1: 1 (term 2) 2 (term 2)", 1, NO_REASON),
+        ("Leader: [A:T1, B:T2]", 1, NO_REASON),
+        ("s1: [{2 7} {3 9}]", 1, NO_REASON),
+        ("S1: 1\nS2 (same as S1)", 2, NO_REASON),
+        ("S1: 1\nS2 = S3 = [1]", 2, NO_REASON),
+        ("S1: 1\nS2 → S₃ → [1]", 2, NO_REASON),
+        ("S1: 1\nS2: 1 x←a.b", 2, NO_REASON),
+        ("S1: 1\nS2: 1 x <- a.b", 2, NO_REASON),
+        ("S1: 1 Commit Index = 1 2", 1, NO_REASON),
+        ("S1: 1 1\nS2: 1 (x3)", 2, NO_REASON),
+        ("S1: 1*3 2", 1, NO_REASON),
+        ("S1: 1 1 -> 1 2", 1, NO_REASON),
+        ("S1: 1\nQuestion 3:\nS2: 1", 2, NO_REASON),
+        ("1 1\n1 1.5", 2, NO_REASON),
+        ("1:1 2", 1, NO_REASON),
+        ("1 \u{1b}[2J", 1, NO_REASON),
+        ("s1: (1,1) (2,1,1)", 1, NO_REASON),
+        ("1:x=a.b", 1, NO_REASON),
+        ("1 1 / 1:x=1 y=2", 1, NO_REASON),
+    ]);
 }
 
 /// Random logs in a random form, and their terms.

@@ -1,16 +1,20 @@
-//! The last step of parsing logs: turns the [`super::variables`] beside each log into that server's state.
+//! Gives each server the role and the state that its label and its [`super::variables`] describe.
 //!
 //! A value is checked only against its own row here. [`crate::sim::exam::solver::state_check`] judges the whole state.
 
 use super::Refusal;
-use super::labels::{bare, term_in_label};
+use super::labels::{Label, bare, means_down};
 use super::rows::Row;
 use super::tokens::is_blank;
-use super::variables::{Name, Variable, after_word};
+use super::variables::{Name, Variable};
 use crate::raft::ids::{Index, NodeId, Term};
+use crate::sim::exam::model::faults::Outage;
 use crate::sim::exam::model::given::{GivenState, GivenVote, Logs, StatedLeader, TERM_MAX};
-use crate::sim::exam::text::parse::quote;
+use crate::sim::exam::text::notation::number_in;
+use std::collections::BTreeSet;
 
+/// Words in a label that say that a server is not the leader now.
+const NEGATIONS: [&str; 8] = ["not", "non", "old", "former", "previous", "ex", "stale", "deposed"];
 /// The words for "no value", besides those for an empty cell.
 const NULLS: [&str; 8] = ["", "null", "nil", "<nil>", "nobody", "-1", "⊥", "ø"];
 
@@ -21,34 +25,53 @@ enum Unused {
     Contradicts(String),
 }
 
-/// Lets a word such as `down` after a log count like the remark `(down)`.
-pub(super) fn add_statuses_to_remarks(rows: &mut [Row]) {
-    for row in rows {
-        let statuses = row.variables.iter().filter(|variable| variable.name == Name::Status);
-        row.remarks.extend(statuses.map(|status| status.text.clone()));
+impl Row<'_> {
+    fn statuses(&self) -> impl Iterator<Item = &Variable> {
+        self.variables.iter().filter(|variable| variable.name == Name::Status)
+    }
+
+    fn has_status(&self, status: &str) -> bool {
+        self.statuses().any(|variable| variable.value.eq_ignore_ascii_case(status))
+    }
+
+    /// Whether `leader` follows the log, as in the strict notation.
+    fn has_word_leader(&self) -> bool {
+        self.statuses().any(|it| !it.is_in_remark && it.text.eq_ignore_ascii_case("leader"))
+    }
+
+    fn label_words(&self) -> Vec<String> {
+        self.label.as_ref().map(Label::words).unwrap_or_default()
+    }
+
+    fn outage(&self) -> Option<Outage> {
+        let is_down = self.statuses().any(|it| means_down(&it.value))
+            || self.label_words().iter().any(|it| means_down(it));
+        if is_down {
+            Some(Outage::Down)
+        } else {
+            self.has_status("paused").then_some(Outage::Paused)
+        }
+    }
+
+    /// The number after `term` in the label, and the word before `term`.
+    fn term_in_label(&self) -> Option<(Term, String)> {
+        let words = self.label_words();
+        let words = words.windows(3).find(|words| words[1] == "term")?;
+        Some((Term(words[2].parse().ok()?), words[0].clone()))
     }
 }
 
-pub(super) fn has_word_leader(row: &Row) -> bool {
-    row.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case("leader"))
-}
-
-/// Sets each server's state from the variables in its row. Adds superfluous variables to `ignored`.
+/// Sets each server's role and state. Adds superfluous variables to `ignored`.
 pub(super) fn assign(
     logs: &mut Logs,
-    rows: &[&Row],
+    rows: &[&Row<'_>],
     counts_from_zero: bool,
     ignored: &mut Vec<String>,
 ) -> Result<(), Refusal> {
+    assign_roles(logs, rows)?;
     for (server, row) in logs.servers().zip(rows) {
-        check_has_log(row)?;
         let mut state = GivenState::default();
         for variable in &row.variables {
-            if variable.stands_alone && row.label.is_none() {
-                let (text, name) = (quote(&variable.text), logs.name(server));
-                logs.reading_notes
-                    .push(format!("{text} has no log beside it, so it was given to {name}."));
-            }
             let reader = ValueReader { logs, server, counts_from_zero };
             match reader.read(variable, &mut state) {
                 Ok(()) => {}
@@ -61,7 +84,10 @@ pub(super) fn assign(
         let last_term = logs.log(server).last().term;
         let term_in_label = match logs.leader.as_mut().filter(|leader| leader.server == server) {
             Some(leader) => leader.term.take_if(|term| *term < last_term),
-            None => row.label.as_deref().and_then(term_in_label),
+            // The term of `old leader for term 4` may be a past one.
+            None => {
+                row.term_in_label().filter(|(_, word)| word != "for" && word != "of").map(|it| it.0)
+            }
         };
         let stale_term = logs.term_led_by(server).filter(|_| logs.leader() != Some(server));
         state.term = state.term.or(term_in_label).or(stale_term);
@@ -76,25 +102,66 @@ pub(super) fn assign(
     Ok(())
 }
 
-/// Rejects `S1: Term 2`, which could mean either one entry, or the current term of a server with an empty log.
-fn check_has_log(row: &Row) -> Result<(), Refusal> {
-    let may_be_entry =
-        |variable: &Variable| variable.name == Name::Term && !variable.text.contains('=');
-    let is_unclear =
-        row.is_blank() && !row.variables.is_empty() && row.variables.iter().all(may_be_entry);
-    if is_unclear { Err(row.unreadable(&row.variables[0].text)) } else { Ok(()) }
+fn assign_roles(logs: &mut Logs, rows: &[&Row<'_>]) -> Result<(), Refusal> {
+    let mut leaders = Vec::new();
+    for (server, row) in logs.servers().zip(rows) {
+        logs.servers[server.slot()].outage = row.outage();
+        let words = row.label_words();
+        let is_called_leader =
+            row.has_status("leader") || words.iter().any(|word| word == "leader");
+        if logs.log(server).is_down() || words.iter().any(|word| NEGATIONS.contains(&word.as_str()))
+        {
+            continue;
+        }
+        if !is_called_leader {
+            if row.has_status("candidate") {
+                logs.candidates.insert(server);
+            }
+            continue;
+        }
+        let lowest = logs.log(server).last().term.max(Term(1));
+        let own_term = row.variables.iter().filter(|it| it.is_term()).find_map(|variable| {
+            let term = Term(variable.number()?);
+            (variable.is_term_in_remark() || term >= lowest).then_some(term)
+        });
+        let led_term =
+            row.variables.iter().find(|it| it.name == Name::LedTerm).and_then(Variable::number);
+        let term = row.term_in_label().map(|(term, _)| term).or(led_term.map(Term)).or(own_term);
+        if term.is_some_and(|term| term == Term::ZERO || term > TERM_MAX.next()) {
+            return Err(
+                row.error(format!("the leader's term must be from 1 to {}", TERM_MAX.next()))
+            );
+        }
+        leaders.push(StatedLeader { server, term });
+    }
+    // The text means that all lead at once only if each has a different term, or `leader` after its log.
+    let terms: BTreeSet<_> = leaders.iter().filter_map(|leader| leader.term).collect();
+    if leaders.len() > 1
+        && terms.len() < leaders.len()
+        && !leaders.iter().all(|it| rows[it.server.slot()].has_word_leader())
+    {
+        let note = "Several servers are called the leader, so no leader is assumed.";
+        logs.reading_notes.push(note.to_owned());
+        return Ok(());
+    }
+    leaders.sort_by_key(|it| it.term.unwrap_or(logs.log(it.server).last().term));
+    logs.leader = leaders.pop();
+    // A server with an entry from a higher term is only a former leader.
+    leaders.retain(|it| it.term.is_none_or(|term| term >= logs.log(it.server).last().term));
+    logs.earlier_leaders = leaders;
+    Ok(())
 }
 
 /// Makes the leader's term its current term, as `leader term=4` does, if the text has any other values. If the term is
 /// not given, uses the one in which the leader got votes, provided that all entries are from lower terms.
-fn complete_leader_term(logs: &mut Logs, server: NodeId, row: &Row) {
+fn complete_leader_term(logs: &mut Logs, server: NodeId, row: &Row<'_>) {
     if !logs.has_state() || logs.log(server).dropped.term.is_some() {
         return;
     }
     let last_term = logs.servers.iter().map(|log| log.last().term).max();
     let voters = logs.servers.iter().filter(|log| log.state.vote == Some(GivenVote::For(server)));
     // The strict notation leaves the term open, and its word must mean the same here.
-    let is_open = has_word_leader(row) || logs.log(server).state.term.is_some();
+    let is_open = row.has_word_leader() || logs.log(server).state.term.is_some();
     let voted_term = voters
         .filter_map(|log| log.state.term)
         .max()
@@ -121,8 +188,8 @@ impl ValueReader<'_> {
             },
             Name::VotedFor => set_once(&mut state.vote, self.vote(variable)?),
             Name::CommitIndex => set_once(&mut state.commit_index, self.commit_index(variable)?),
-            Name::Status => Ok(()),
-            Name::Other | Name::Progress => Err(Unused::Superfluous),
+            Name::Status | Name::LedTerm => Ok(()),
+            Name::Other => Err(Unused::Superfluous),
         }
     }
 
@@ -145,7 +212,7 @@ impl ValueReader<'_> {
         if is_null(value) {
             return Ok(GivenVote::Nobody);
         }
-        let is_strict = after_word(&variable.text, "vote=").is_some();
+        let is_strict = variable.text.to_ascii_lowercase().starts_with("vote=");
         match self.logs.server_for(value).filter(|_| is_strict).or(self.server_called(value)) {
             Some(server) => Ok(GivenVote::For(server)),
             None if value == "0" => Ok(GivenVote::Nobody),
@@ -158,9 +225,6 @@ impl ValueReader<'_> {
     /// server.
     fn server_called(self, value: &str) -> Option<NodeId> {
         let Self { logs, server, .. } = self;
-        let number_in = |name: &str| -> Option<u64> {
-            name.trim_start_matches(|first: char| !first.is_ascii_digit()).parse().ok()
-        };
         let unique_server = |is_called: &dyn Fn(&str) -> bool| {
             let mut servers = logs.servers().filter(|server| is_called(&logs.name(*server)));
             servers.next().filter(|_| servers.next().is_none())

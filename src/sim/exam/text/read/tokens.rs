@@ -1,38 +1,94 @@
-//! The second step of parsing logs: splits a piece of a line into tokens.
+//! Splits a line into tokens, and has the questions that can be asked of a few of them.
 
-use super::labels::{is_role, shared_label};
-use super::records::Record;
-use super::variables::{after_word, is_marker, markers_length};
+use super::{Cause, Refusal};
+use crate::raft::text::TEXT_CHARS_MAX;
+use crate::sim::exam::text::parse::quote;
 
 /// Words for an empty log, or an empty cell.
-const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
-/// The length beyond which words in parentheses are not taken for a remark.
-const REMARK_BYTES_MAX: usize = 200;
-/// The most remarks between a label and its colon. This is enough for a role and all variables of Figure 2.
-const REMARKS_IN_LABEL_MAX: usize = 8;
-/// The longest token. It exceeds any label plus entry, and bounds the time spent on one token.
-const WORD_CHARS_MAX: usize = 200;
+const BLANKS: [&str; 6] = ["-", "--", "_", ".", "empty", "none"];
 
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Token {
-    Word(String),
-    /// The end of a cell: a comma, a tab, or in a table `|` or `;`.
-    Cell(char),
+/// The tokens that are not words. The longer of two that begin alike comes first.
+const SIGNS: [(&str, Kind); 17] = [
+    ("->", Kind::Arrow),
+    ("<-", Kind::Equals),
+    (":=", Kind::Equals),
+    ("==", Kind::Equals),
+    ("=", Kind::Equals),
+    (":", Kind::Colon),
+    (",", Kind::Cell),
+    ("\t", Kind::Cell),
+    ("|", Kind::Cell),
+    (";", Kind::Cell),
+    ("/", Kind::Slash),
+    ("[", Kind::Open),
+    ("{", Kind::Open),
+    ("(", Kind::Open),
+    ("]", Kind::Close),
+    ("}", Kind::Close),
+    (")", Kind::Close),
+];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Word,
+    Colon,
+    Equals,
+    Arrow,
+    /// The end of a cell. A bar or a semicolon may end a whole log instead.
+    Cell,
+    Slash,
     Open,
-    Close(char),
-    /// Words about a server, such as `(offline)` or `<- leader`, without their punctuation. A colon after them is kept.
-    Remark(String),
-    /// An entry with several fields. Only [`super::records`] creates this token.
-    Record(Record),
+    Close,
+    /// The rest of a line after a mark such as `//`, `<-` or `✓`.
+    Comment,
 }
 
-impl Token {
-    pub(super) fn word(&self) -> Option<&str> {
-        if let Self::Word(word) = self { Some(word) } else { None }
+#[derive(Clone, Copy)]
+pub(super) struct Token<'a> {
+    pub(super) kind: Kind,
+    pub(super) text: &'a str,
+    pub(super) line: usize,
+    /// Its position in the line, in characters.
+    pub(super) column: usize,
+    pub(super) spaces_before: usize,
+}
+
+impl<'a> Token<'a> {
+    /// The digits of a term such as `3`, `t3`, `#3`, `3.0`, or `3n`, which is how Granary writes a no-op.
+    pub(super) fn digits(&self) -> Option<&'a str> {
+        let without_prefix = self.text.strip_prefix(['t', 'T', '#']);
+        let without_suffix = self.text.strip_suffix('n').or(self.text.strip_suffix(".0"));
+        Some(without_prefix.or(without_suffix).unwrap_or(self.text)).filter(|it| is_number(it))
     }
 
-    pub(super) fn is_variables(&self) -> bool {
-        matches!(self, Self::Remark(remark) if remark.chars().all(is_marker))
+    pub(super) fn is_term(&self) -> bool {
+        self.digits().is_some()
+    }
+
+    pub(super) fn is_blank(&self) -> bool {
+        is_blank(self.text)
+    }
+
+    /// Whether it is a word that can be part of a label, a command or a sentence.
+    pub(super) fn is_name(&self) -> bool {
+        let begins_name = |first: char| first.is_alphabetic() || first == '_';
+        self.kind == Kind::Word
+            && self.text.starts_with(begins_name)
+            && !self.is_term()
+            && !self.is_blank()
+    }
+
+    pub(super) fn is_any(&self, words: &[&str]) -> bool {
+        words.iter().any(|word| self.text.eq_ignore_ascii_case(word))
+    }
+
+    pub(super) fn is_operator(&self) -> bool {
+        matches!(self.kind, Kind::Colon | Kind::Equals | Kind::Arrow)
+    }
+
+    /// How it changes the number of open brackets.
+    pub(super) fn depth_change(&self) -> i32 {
+        i32::from(self.kind == Kind::Open) - i32::from(self.kind == Kind::Close)
     }
 }
 
@@ -40,209 +96,98 @@ pub(super) fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-pub(super) fn starts_with_digit(word: &str) -> bool {
-    word.starts_with(|first: char| first.is_ascii_digit())
-}
-
 pub(super) fn is_blank(word: &str) -> bool {
-    BLANKS.contains(&word.to_lowercase().as_str())
+    BLANKS.iter().any(|blank| word.eq_ignore_ascii_case(blank))
 }
 
-/// The digits of `3`, `t3`, `#3`, or of `3n`, which is how Granary writes a no-op.
-pub(super) fn term_digits(word: &str) -> Option<&str> {
-    let digits = word.strip_prefix(['t', 'T', '#']).or(word.strip_suffix('n')).unwrap_or(word);
-    if is_number(digits) { Some(digits) } else { None }
-}
-
-pub(super) fn tokens(text: &str) -> Vec<Token> {
-    let mut tokens = Vec::new();
-    let mut rest = text.trim_start_matches(' ');
-    if let Some(label) = shared_label(rest) {
-        rest = &rest[label.len()..];
-        // In `S2, S3 (down):`, the colon follows the remark and is attached to the label later.
-        let colon = if rest.starts_with('(') && rest.contains("):") { "" } else { ":" };
-        tokens.push(Token::Word(format!("{}{colon}", label.trim())));
-        rest = rest.trim_start_matches([':', '=', ' ']);
+/// The tokens of the line with this number. A full stop after a log is dropped.
+pub(super) fn tokens(text: &str, line: usize) -> Vec<Token<'_>> {
+    let mut rest = text.trim_end_matches(' ');
+    rest = rest.strip_suffix('.').filter(|it| !it.ends_with([' ', '.'])).unwrap_or(rest);
+    let sign_at = |text: &str| SIGNS.into_iter().find(|(sign, _)| text.starts_with(sign));
+    let mut tokens: Vec<Token<'_>> = Vec::new();
+    let mut column = 0;
+    while let Some(spaces_before) = rest.find(|first| first != ' ') {
+        rest = &rest[spaces_before..];
+        column += spaces_before;
+        if let Some(text) = comment(rest, tokens.last(), spaces_before > 0) {
+            tokens.push(Token { kind: Kind::Comment, text, line, column, spaces_before });
+            break;
+        }
+        let (text, kind) = sign_at(rest).unwrap_or_else(|| {
+            let mut offsets = rest.char_indices().map(|(offset, _)| offset);
+            let end =
+                offsets.find(|it| rest[*it..].starts_with(' ') || sign_at(&rest[*it..]).is_some());
+            (&rest[..end.unwrap_or(rest.len())], Kind::Word)
+        });
+        tokens.push(Token { kind, text, line, column, spaces_before });
+        column += text.chars().count();
+        rest = &rest[text.len()..];
     }
+    tokens
+}
+
+/// The words of a comment that begins here. An arrow after a key, as in `x <- y`, is part of a command instead.
+fn comment<'a>(
+    text: &'a str,
+    previous: Option<&Token<'_>>,
+    follows_space: bool,
+) -> Option<&'a str> {
+    let is_symbol = |character| matches!(character, '^' | '←'..='⇿' | '▲'..='➿' | '\u{fe0f}');
+    let is_arrow = text.starts_with("<-") && follows_space && !previous.is_some_and(Token::is_name);
+    let has_mark = is_arrow || text.starts_with(is_symbol) || text.starts_with("//");
+    let is_heading = text.starts_with('#') && (previous.is_none() || text.starts_with("# "));
+    if !has_mark && !is_heading {
+        return None;
+    }
+    let words = text.trim_start_matches(|it| is_symbol(it) || "<-/#! ".contains(it));
+    let is_log =
+        words.starts_with(|first: char| first.is_ascii_digit() || "[\t,|;".contains(first));
+    (!is_log && !words.contains(" / ")).then_some(words)
+}
+
+/// The tokens between the bracket at the start and its partner, and the tokens after that.
+pub(super) fn split_group<'t, 'a>(
+    tokens: &'t [Token<'a>],
+) -> Option<(&'t [Token<'a>], &'t [Token<'a>])> {
+    tokens.first().filter(|first| first.kind == Kind::Open)?;
     let mut depth = 0;
-    // Whether the latest bracket was `(`. If so, the `)` in `a)` closes it, and is not part of a name.
-    let mut is_in_parentheses = false;
-    while let Some(first) = rest.chars().next() {
-        if let Some(log) = after_log_caption(rest, &tokens) {
-            rest = log;
-            continue;
+    let close = tokens.iter().position(|token| {
+        depth += token.depth_change();
+        depth == 0
+    })?;
+    Some((&tokens[1..close], &tokens[close + 1..]))
+}
+
+/// Skips the tokens at the start that have this kind.
+pub(super) fn skip<'t, 'a>(tokens: &'t [Token<'a>], kind: Kind) -> &'t [Token<'a>] {
+    &tokens[tokens.iter().take_while(|token| token.kind == kind).count()..]
+}
+
+/// The tokens as they were written, with single spaces.
+pub(super) fn text_of(tokens: &[Token<'_>]) -> String {
+    let parts = tokens.iter().flat_map(|it| [if it.spaces_before > 0 { " " } else { "" }, it.text]);
+    parts.collect::<String>().trim().to_owned()
+}
+
+/// The number of tokens up to the next space, bracket or separator, such as the five of `2:x=3`. It is at least 1.
+pub(super) fn run_length(tokens: &[Token<'_>]) -> usize {
+    let is_part = |token: &Token<'_>| matches!(token.kind, Kind::Word | Kind::Colon | Kind::Equals);
+    let are_joined = |pair: &&[Token<'_>]| pair.iter().all(is_part) && pair[1].spaces_before == 0;
+    1 + tokens.windows(2).take_while(are_joined).count()
+}
+
+/// The refusal of the word with which the tokens begin.
+pub(super) fn unreadable(tokens: &[Token<'_>]) -> Refusal {
+    Refusal::at_word(tokens[0].line, &text_of(&tokens[..run_length(tokens)]))
+}
+
+impl Refusal {
+    pub(super) fn at_word(line: usize, word: &str) -> Self {
+        if let Some(part) = word.split([':', '=']).find(|it| it.chars().count() > TEXT_CHARS_MAX) {
+            let limit = format!("a label, a key or a value can have {TEXT_CHARS_MAX} characters");
+            return Self::at(line, format!("{} is too long, because {limit}", quote(part)));
         }
-        let markers = markers_length(rest).unwrap_or(0);
-        let remark =
-            tokens.last().filter(|_| depth == 0).and_then(|previous| remark(rest, previous));
-        let (token, length) = match (first, remark) {
-            _ if markers > 0 => {
-                (Token::Remark(rest[..markers].matches(is_marker).collect()), markers)
-            }
-            (_, Some(remark)) => (Token::Remark(remark.to_owned()), remark.len() + 2),
-            (',' | '\t' | '|' | ';', _) => (Token::Cell(first), 1),
-            ('[' | '{', _) => (Token::Open, 1),
-            ('(', _) if bracketed_name(rest).is_none() => (Token::Open, 1),
-            (']' | '}' | ')', _) => (Token::Close(first), 1),
-            _ => word(rest, &tokens, is_in_parentheses),
-        };
-        if matches!(token, Token::Open | Token::Close(_)) {
-            is_in_parentheses = first == '(';
-        }
-        depth += i32::from(token == Token::Open) - i32::from(matches!(token, Token::Close(_)));
-        // A colon belongs to the word before it, even after a space or a remark.
-        if token.word() == Some(":")
-            && let Some(Token::Word(label)) = tokens
-                .iter_mut()
-                .rev()
-                .take(REMARKS_IN_LABEL_MAX + 1)
-                .find(|token| !matches!(token, Token::Remark(_)))
-        {
-            label.push(':');
-            if let Some(Token::Remark(remark)) = tokens.last_mut() {
-                remark.push(':');
-            }
-        } else {
-            tokens.push(token);
-        }
-        rest = rest[length..].trim_start_matches(' ');
+        Self { line, cause: Cause::Word(word.to_owned()) }
     }
-    abbreviate_cells(tokens)
-}
-
-/// Skips `log=` or `log:` between a label and its log, and returns the rest. In `1: log=2`, `log=2` is a command
-/// instead.
-fn after_log_caption<'a>(text: &'a str, earlier: &[Token]) -> Option<&'a str> {
-    let rest = after_word(text, "log")?;
-    let rest = rest.strip_prefix("[]").filter(|rest| rest.starts_with(['=', ':'])).unwrap_or(rest);
-    let log = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start_matches(' ');
-    let previous = earlier.iter().rfind(|token| !matches!(token, Token::Remark(_)))?;
-    let label = previous.word()?.strip_suffix(':')?;
-    let follows_variable =
-        matches!(earlier.last(), Some(Token::Remark(it)) if it.contains(is_marker));
-    let may_be_command = term_digits(label).is_some() && !follows_variable;
-    (log.starts_with('[') || (rest.starts_with(['=', ':']) && !may_be_command)).then_some(log)
-}
-
-/// The remark at the start of a text, such as `(offline)`. A remark follows a name or an entry.
-fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
-    let text = text.strip_prefix('(')?;
-    let words = &text[..text.bytes().take(REMARK_BYTES_MAX).position(|byte| byte == b')')?];
-    let has_words =
-        words.split(|character: char| !character.is_alphabetic()).any(|word| word.len() > 1);
-    let may_be_entry = words.contains(|character: char| character.is_ascii_digit());
-    let is_remark = match previous {
-        Token::Word(word) if word.ends_with(':') => false,
-        // `Logs::table` numbers servers with equal labels like this: `follower (2):`.
-        Token::Word(name) if is_role(name) && is_number(words) => {
-            text[words.len()..].starts_with("):")
-        }
-        Token::Word(_) | Token::Remark(_) => has_words && !starts_with_digit(words),
-        Token::Close(')') => has_words && !may_be_entry,
-        Token::Close(_) => has_words,
-        Token::Cell('|') => {
-            has_words
-                && !may_be_entry
-                && text[words.len() + 1..]
-                    .trim_matches(|it| " |".contains(it) || is_marker(it))
-                    .is_empty()
-        }
-        _ => false,
-    };
-    let is_empty_log = is_blank(words) && !matches!(previous, Token::Close(_));
-    let has_variables = words.contains(is_marker) && !may_be_entry;
-    (is_role(words) || has_variables || (is_remark && !is_empty_log)).then_some(words)
-}
-
-/// Writes `Index 2` as `#2` and `Term 2` as `t2`, if all entries or indexes of a row are spelled out in the same way.
-fn abbreviate_cells(tokens: Vec<Token>) -> Vec<Token> {
-    let prefix_for = |word: &str| match word.to_lowercase().trim_end_matches(':') {
-        "index" | "idx" | "entry" | "slot" | "log" => Some('#'),
-        "term" => Some('t'),
-        _ => None,
-    };
-    let mut short = Vec::new();
-    let mut prefixes = Vec::new();
-    let mut rest = &tokens[..];
-    while let [token, after @ ..] = rest {
-        rest = after;
-        if let Some(prefix) = token.word().and_then(prefix_for)
-            && let [Token::Word(number), after @ ..] = rest
-            && is_number(number)
-        {
-            short.push(Token::Word(format!("{prefix}{number}")));
-            prefixes.push(prefix);
-            rest = after;
-        } else if !prefixes.is_empty() && token.word().is_some_and(|word| !is_blank(word)) {
-            return tokens;
-        } else {
-            short.push(token.clone());
-        }
-    }
-    // A single `term 8` among words is part of a label, a title or a record.
-    let begins_cell =
-        |pair: &[Token]| pair[0].word().is_none() && pair[1].word().and_then(prefix_for).is_some();
-    let enclosed = short.iter().skip_while(|token| **token != Token::Open);
-    let is_record = enclosed.filter_map(Token::word).count() > 1;
-    let is_cell = prefixes == ['t'] && !is_record && tokens.windows(2).any(begins_cell);
-    let is_row = prefixes.len() > 1 && prefixes.iter().all(|prefix| *prefix == prefixes[0]);
-    if is_cell || is_row { short } else { tokens }
-}
-
-/// The length of `(a)`, `(leader)` or `a)` at the start of a text.
-fn bracketed_name(text: &str) -> Option<usize> {
-    let is_open = text.starts_with('(');
-    let name = &text[usize::from(is_open)..];
-    let length = name.find(|character: char| !character.is_alphanumeric())?;
-    let is_name = name.starts_with(char::is_alphabetic)
-        && (is_open || length == 1)
-        && term_digits(&name[..length]).is_none();
-    (is_name && name[length..].starts_with(')')).then_some(usize::from(is_open) + length + 1)
-}
-
-/// The word at the start of a text, and its length. A label ends at its colon, but `1:x=3` is one word.
-fn word(text: &str, earlier: &[Token], is_in_parentheses: bool) -> (Token, usize) {
-    let text = text.char_indices().nth(WORD_CHARS_MAX).map_or(text, |(end, _)| &text[..end]);
-    let length = bracketed_name(text)
-        .filter(|_| !is_in_parentheses || text.starts_with('('))
-        .or_else(|| text.find([' ', ',', '\t', '|', ';', '[', ']', '{', '}', '(', ')']))
-        .unwrap_or(text.len());
-    let word = &text[..length];
-    let is_number = starts_with_digit(word);
-    let label_length = match word.split_once([':', '=']) {
-        Some((label, _)) if word[label.len()..].starts_with('=') => {
-            let is_label = earlier.is_empty() || word.ends_with('=');
-            if is_label && !is_number { Some(label.len()) } else { None }
-        }
-        Some((_, command)) if command.contains('=') => None,
-        Some((label, rest)) if is_number => {
-            // `server 1:1 1 2` has a label, but `1:1 2:1` has none.
-            let follows_noun =
-                matches!(earlier.last(), Some(Token::Word(noun)) if takes_number(noun, text));
-            (follows_noun && !rest.starts_with(char::is_alphabetic)).then_some(label.len())
-        }
-        Some((term, rest))
-            if !earlier.is_empty() && term_digits(term).is_some() && !rest.is_empty() =>
-        {
-            None
-        }
-        Some((label, _)) => Some(label.len()),
-        None => None,
-    };
-    match label_length {
-        Some(length) => (Token::Word(format!("{}:", &word[..length])), length + 1),
-        None => (Token::Word(word.to_owned()), length),
-    }
-}
-
-/// Whether the number at the start of `text` belongs to the word before it. It does not in `leader 1:1 2:1`.
-fn takes_number(noun: &str, text: &str) -> bool {
-    let has_more_pairs = text
-        .split(' ')
-        .nth(1)
-        .and_then(|next| next.split_once(':'))
-        .is_some_and(|(left, right)| is_number(left) && is_number(right));
-    noun.chars().all(char::is_alphabetic)
-        && (noun.len() > 1 || noun.eq_ignore_ascii_case("s"))
-        && !has_more_pairs
 }
