@@ -341,7 +341,7 @@ fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
 
 #[test]
 fn a_search_never_ends_with_nothing() {
-    help_with_query("bake sourdough")
+    help_with_query("knead sourdough")
         .sees("No answer matches these words")
         .click_on("What is Raft")
         .sees("Raft keeps the same data");

@@ -1,8 +1,7 @@
 //! Parses `assets/help-answers.txt`, which holds the help's answers and extra search phrases for sections of the
 //! manual and for rules. Each term of the Raft paper, each rule and each row of the glossary becomes an answer too.
 
-use super::intent::{Intent, RequestedAction};
-use super::paper_terms::{PaperTerm, TERMS};
+use super::paper_terms::TERMS;
 use super::sections::{SECTIONS, Section};
 use crate::raft::node::rules::{RULES, Rule};
 use crate::session::shipped_play;
@@ -25,9 +24,17 @@ pub(crate) struct Answer {
     text_in_browser: String,
     /// The built-in play that shows it. Empty if there is none.
     pub(super) play: &'static str,
-    pub(super) term: Option<&'static PaperTerm>,
-    pub(super) rule: Option<&'static Rule>,
-    pub(super) suited_intent: Intent,
+    pub(super) kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Question,
+    /// A term of the paper.
+    Term,
+    Glossary,
+    /// The rule with this name.
+    Rule(&'static str),
 }
 
 pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
@@ -37,35 +44,24 @@ pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
         text: format!("{}.", term.meaning),
         text_in_browser: format!("{}.", term.meaning),
         play: term.play,
-        term: Some(term),
-        rule: None,
-        suited_intent: Intent::UnderstandRaft,
+        kind: Kind::Term,
     }));
     answers.extend(RULES.iter().filter_map(rule_answer));
+    answers.extend(glossary());
     answers
 });
 
-/// The rows of the manual's glossary. They are not in [`ANSWERS`], because the index has them as passages.
-static GLOSSARY: LazyLock<Vec<Answer>> = LazyLock::new(|| {
+/// The rows of the manual's glossary, which the web page does not have.
+fn glossary() -> impl Iterator<Item = Answer> {
     let sections = SECTIONS.iter().filter(|section| section.heading == GLOSSARY_HEADING);
     let rows = sections.flat_map(|section| &section.passages);
-    rows.filter_map(|row| row.text_with_targets.split_once(": "))
-        .map(|(words, meaning)| Answer {
-            phrasings: vec![words],
-            text: format!("{meaning}."),
-            text_in_browser: String::new(),
-            play: "",
-            term: None,
-            rule: None,
-            suited_intent: Intent::Unclear,
-        })
-        .collect()
-});
-
-/// The row of the glossary that defines this word, or its singular.
-pub(super) fn definition(word: &str) -> Option<&'static Answer> {
-    let is_word = |defined: &str| matches!(word.strip_prefix(defined), Some("" | "s" | "es"));
-    GLOSSARY.iter().find(|row| row.phrasings[0].split(", ").any(is_word))
+    rows.filter_map(|row| row.text_with_targets.split_once(": ")).map(|(words, meaning)| Answer {
+        phrasings: std::iter::once(words).chain(words.split(", ")).collect(),
+        text: format!("{meaning}."),
+        text_in_browser: String::new(),
+        play: "",
+        kind: Kind::Glossary,
+    })
 }
 
 /// Explains a rule in the words of its play, and ends with what breaks there.
@@ -81,9 +77,7 @@ fn rule_answer(rule: &'static Rule) -> Option<Answer> {
         text_in_browser: text.clone(),
         text,
         play,
-        term: None,
-        rule: Some(rule),
-        suited_intent: Intent::UnderstandRaft,
+        kind: Kind::Rule(rule.word),
     })
 }
 
@@ -108,10 +102,8 @@ fn other_phrasings(block: &str) -> impl Iterator<Item = &str> {
 
 fn parse_answers() -> Vec<Answer> {
     let mut answers = Vec::new();
-    let mut is_about_program = false;
     for block in FILE.split("\n\n") {
         if ["#", SECTION_PREFIX, RULE_PREFIX].iter().any(|prefix| block.starts_with(prefix)) {
-            is_about_program |= block == "# The window";
             continue;
         }
         let mut lines = block.lines();
@@ -128,40 +120,30 @@ fn parse_answers() -> Vec<Answer> {
                 text_lines.push(line);
             }
         }
-        let is_first_person = |phrasing: &&str| {
-            ["Can I ", "how do I "].iter().any(|start| phrasing.starts_with(start))
-        };
-        let suited_intent = if block.starts_with("How do I ") {
-            Intent::UseProgram
-        } else if is_about_program || phrasings.iter().any(is_first_person) {
-            Intent::Unclear
-        } else {
-            Intent::UnderstandRaft
-        };
         answers.push(Answer {
             phrasings,
             text_in_browser: text_lines.join(" "),
             text: [text_lines, terminal_lines].concat().join(" "),
             play,
-            term: None,
-            rule: None,
-            suited_intent,
+            kind: Kind::Question,
         });
     }
     answers
 }
 
 impl Answer {
-    pub(super) fn has_instructions_for(&self, action: RequestedAction<'_>) -> bool {
-        self.suited_intent == Intent::UseProgram
-            && self.phrasings.iter().any(|phrasing| action.is_asked_by(phrasing))
+    /// The words of its text that stand between backticks.
+    pub(super) fn code_words(&self) -> impl Iterator<Item = &str> {
+        self.text.split('`').skip(1).step_by(2).flat_map(str::split_whitespace)
     }
 
     /// The part of the text that is indexed. The example of a rule is left out, because its crashes and partitions would
     /// match questions about those faults.
     pub(super) fn searched_text(&self) -> &str {
         let example = EXAMPLE_STARTS.iter().filter_map(|start| self.text.find(start)).min();
-        example.filter(|_| self.rule.is_some()).map_or(&self.text, |start| &self.text[..start])
+        example
+            .filter(|_| matches!(self.kind, Kind::Rule(_)))
+            .map_or(&self.text, |start| &self.text[..start])
     }
 
     pub(super) fn text(&self, in_browser: bool) -> &str {

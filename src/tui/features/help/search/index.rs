@@ -1,35 +1,18 @@
 //! Ranks texts by how well they answer a question. It knows nothing of the window.
 //!
-//! A text has *phrasings*, which are ways to ask for it, and a body. Its score sums the closeness of its nearest
-//! phrasing to the question, and the question's words and word pairs that occur in it, with a bonus for the title. Rare
-//! words have more weight. No word is required, so an extra word in the question never hides an answer. But a text that
-//! lacks the rare words of a question has a low [coverage](Match::coverage).
+//! A text has *phrasings*, which are ways to ask for it, and a body. Its score is BM25, plus the overlap of the question
+//! with its closest phrasing. No word is required, so an extra word in the question never hides an answer.
 
-use super::words::{canonical, is_vague, is_weak, stems, synonym_stems};
+use super::words::{canonical, is_weak, stems, synonym_stems};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-/// The weight of a word such as `why`, relative to other words that are equally rare.
-const WEAK_WORD_FACTOR: f32 = 0.4;
-/// The relative weight of an everyday word such as `make`.
-const VAGUE_WORD_FACTOR: f32 = 0.65;
-/// Boosts words that name a topic. If one text repeats a word (`heartbeat`), the word is likely a topic, unlike an
-/// equally rare word that is never repeated (`contain`). The weight is multiplied by
-/// `min(repetitions, TOPIC_MENTIONS_MAX)` raised to this power.
-const TOPIC_EXPONENT: f32 = 0.25;
-const TOPIC_MENTIONS_MAX: f32 = 6.0;
-/// The extra weight of a word in a text's first phrasing, which is its title.
-const TITLE_FACTOR: f32 = 0.25;
-/// The penalty for a word of the question that occurs in no text.
-const UNKNOWN_WORD_WEIGHT: f32 = 1.5;
-/// The weight of a mention in the body, relative to one in a phrasing.
-const BODY_FACTOR: f32 = 0.35;
-/// The weight of neighbouring words, relative to the main parts of a score.
-const PAIRS_FACTOR: f32 = 0.3;
-/// The weight of a phrasing that contains `not`, if the question does not contain it.
-const OPPOSITE_FACTOR: f32 = 0.7;
-/// The number of mentions at which a word gets half of its full score.
-const MENTIONS_FOR_HALF: f32 = 0.6;
+/// A word in a phrasing counts as this many mentions.
+const PHRASING_MENTIONS: f32 = 3.0;
+/// BM25's k1: in a text of average length, a word with this many mentions gets half of its weight.
+const SATURATION: f32 = 1.2;
+/// BM25's b: how much a text's length reduces its score, from 0 to 1.
+const LENGTH_PENALTY: f32 = 0.4;
 /// The minimum length of a word that is completed, and of one whose spelling is corrected.
 const COMPLETED_LEN_MIN: usize = 3;
 const CORRECTED_LEN_MIN: usize = 5;
@@ -41,81 +24,56 @@ const ROOT_LEN_MIN: usize = 4;
 /// The lengths at which an unknown stem is tried as a compound of two words.
 const COMPOUND_LENS: RangeInclusive<usize> = 7..=20;
 
-/// A word's position in [`Index::weights`].
+/// A word's position in [`Index::mentions`].
 type Word = usize;
 
 #[derive(Default)]
 pub(super) struct Index {
     words: BTreeMap<String, Word>,
-    weights: Vec<f32>,
     /// The stems before synonyms are replaced, to which a typed word can be corrected.
     spellings: BTreeSet<String>,
     texts: Vec<Text>,
     /// For each word, the texts that have it, and how often.
     mentions: Vec<BTreeMap<usize, f32>>,
-    /// The word `not`.
-    negation: Option<Word>,
+    /// For each word, its inverse document frequency.
+    weights: Vec<f32>,
 }
 
 struct Text {
-    phrasings: Vec<Vec<Word>>,
+    phrasings: Vec<BTreeSet<Word>>,
+    /// Its number of mentions, relative to the average.
+    length: f32,
 }
 
 /// How well a text answers a question.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Match {
-    /// 0 means that the text has nothing to do with the question, and 2 is a very good match.
+    /// From 0 if the text has nothing to do with the question, to nearly 2.
     pub(super) score: f32,
-    /// The share of the question's subject that the text mentions, from 0 to 1. Rare words count far more.
-    pub(super) coverage: f32,
-    /// How close its nearest phrasing is to the question, from 0 to 1.
-    pub(super) closeness: f32,
-    /// Whether the text's phrasings contain every subject word of the question, and `not` if the question has it. The
-    /// body does not count, because it may mention a word by chance.
-    pub(super) names_subject: bool,
-}
-
-/// The words of a question that the index knows.
-struct Question {
-    in_order: Vec<Word>,
-    distinct: BTreeSet<Word>,
-    /// The weight of all its words, known or not.
-    weight: f32,
-    /// The words that name the question's subject. A text must contain one to match. Weak words, such as `why` or
-    /// `raft`, count only if the question has no other subject.
-    subjects: BTreeSet<Word>,
-    unknown_count: usize,
+    /// From 0 if no phrasing shares a word with the question, to 1 if one has the same words.
+    pub(super) overlap: f32,
+    /// Whether its phrasings have all of the question's words, apart from those such as `why`. `not` counts.
+    pub(super) has_all_words: bool,
 }
 
 impl Index {
     /// Indexes texts, each given as its phrasings and the parts of its body.
-    pub(super) fn of(texts: Vec<(Vec<&str>, Vec<&str>)>) -> Self {
+    pub(super) fn of(texts: Vec<(Vec<String>, Vec<&str>)>) -> Self {
         let mut index = Self { spellings: synonym_stems().cloned().collect(), ..Self::default() };
         for (phrasings, body) in texts {
-            let phrasings = phrasings.iter().map(|words| index.add_words(words, 1.0)).collect();
+            let phrasings =
+                phrasings.iter().map(|it| index.add_words(it, PHRASING_MENTIONS)).collect();
             for part in body {
-                index.add_words(part, BODY_FACTOR);
+                index.add_words(part, 1.0);
             }
-            index.texts.push(Text { phrasings });
+            index.texts.push(Text { phrasings, length: 0.0 });
         }
-        index.negation = index.words.get("not").copied();
-        index.weights = vec![0.0; index.words.len()];
-        for (spelling, &word) in &index.words {
-            let mentions = &index.mentions[word];
-            let share = if is_weak(spelling) {
-                WEAK_WORD_FACTOR
-            } else if is_vague(spelling) {
-                VAGUE_WORD_FACTOR
-            } else {
-                mentions
-                    .values()
-                    .copied()
-                    .fold(1.0, f32::max)
-                    .min(TOPIC_MENTIONS_MAX)
-                    .powf(TOPIC_EXPONENT)
-            };
-            index.weights[word] = share * index.rarity(mentions.len());
+        let average = index.mentions.iter().flat_map(BTreeMap::values).sum::<f32>()
+            / float(index.texts.len());
+        for (&text, count) in index.mentions.iter().flatten() {
+            index.texts[text].length += count / average;
         }
+        index.weights = index.mentions.iter().map(|texts| index.rarity(texts.len())).collect();
         index
     }
 
@@ -124,16 +82,16 @@ impl Index {
         (1.0 + float(self.texts.len()) / float(text_count)).ln()
     }
 
-    /// Adds a part of the next text. Each of its words counts as `share` of a mention.
-    fn add_words(&mut self, part: &str, share: f32) -> Vec<Word> {
+    /// Adds a part of the next text. Each of its words counts as `count` mentions.
+    fn add_words(&mut self, part: &str, count: f32) -> BTreeSet<Word> {
         let stems = stems(part);
-        let mut words = Vec::new();
+        let mut words = BTreeSet::new();
         for spelling in canonical(&stems) {
             let new_word = self.words.len();
             let word = *self.words.entry(spelling.to_owned()).or_insert(new_word);
             self.mentions.resize_with(self.words.len(), BTreeMap::new);
-            *self.mentions[word].entry(self.texts.len()).or_default() += share;
-            words.push(word);
+            *self.mentions[word].entry(self.texts.len()).or_default() += count;
+            words.insert(word);
         }
         self.spellings.extend(stems);
         words
@@ -141,72 +99,57 @@ impl Index {
 
     /// How well each text answers a question, in the order of the texts.
     pub(super) fn matches(&self, question: &str) -> Vec<Match> {
-        let question = self.parse_question(question);
+        let corrected = self.corrected(question);
+        let spellings = BTreeSet::from_iter(canonical(&corrected));
+        let known: Vec<_> =
+            spellings.iter().filter_map(|it| Some((*it, *self.words.get(*it)?))).collect();
+        let words: BTreeSet<_> = known.iter().map(|(_, word)| *word).collect();
+        let total = self.weight(&words) + float(spellings.len() - known.len()) * self.rarity(1);
+        // A word such as `why` makes a text match only if the question has no other.
+        let has_subject = !spellings.iter().all(|spelling| is_weak(spelling));
         let mut matches = vec![Match::default(); self.texts.len()];
-        let known: f32 = question.subjects.iter().map(|&word| self.weights[word].powi(2)).sum();
-        // An unknown word may well be the topic.
-        let unknown_weight = self.rarity(1) * TOPIC_MENTIONS_MAX.powf(TOPIC_EXPONENT);
-        let whole_subject = known + float(question.unknown_count) * unknown_weight.powi(2);
-        for &word in &question.distinct {
-            let weight = self.weights[word];
-            let share = if question.subjects.contains(&word) {
-                weight.powi(2) / whole_subject
-            } else {
-                0.0
-            };
-            for (&text, &mentions) in &self.mentions[word] {
-                // Each further mention adds less.
-                matches[text].score +=
-                    weight * mentions / (mentions + MENTIONS_FOR_HALF) / question.weight;
-                matches[text].coverage += share;
-            }
+        let mut candidates = BTreeSet::<usize>::new();
+        for (_, word) in known.iter().filter(|(spelling, _)| !(has_subject && is_weak(spelling))) {
+            candidates.extend(self.mentions[*word].keys());
         }
-        for (text, found) in self.texts.iter().zip(&mut matches) {
-            if found.coverage > 0.0 {
-                let phrasings = text.phrasings.iter();
-                found.closeness =
-                    phrasings.map(|it| self.closeness(it, &question)).fold(0.0, f32::max);
-                found.names_subject = self.names_subject(text, &question);
-                found.score += found.closeness + self.score_title_and_pairs(text, &question);
-            }
-            found.score *= found.coverage.sqrt();
+        for position in candidates {
+            let text = &self.texts[position];
+            let half = SATURATION * (1.0 - LENGTH_PENALTY + LENGTH_PENALTY * text.length);
+            let bm25 = words.iter().filter_map(|&word| {
+                let count = self.mentions[word].get(&position)?;
+                Some(self.weights[word] * count / (count + half))
+            });
+            let overlaps = text.phrasings.iter().map(|phrasing| {
+                self.weight(phrasing.intersection(&words)) / (self.weight(phrasing) * total).sqrt()
+            });
+            // `max` skips the NaN of a phrasing without words.
+            let overlap = overlaps.fold(0.0, f32::max);
+            let has_all_words =
+                spellings.iter().filter(|it| **it == "not" || !is_weak(it)).all(|spelling| {
+                    self.words
+                        .get(*spelling)
+                        .is_some_and(|word| text.phrasings.iter().any(|it| it.contains(word)))
+                });
+            matches[position] =
+                Match { score: bm25.sum::<f32>() / total + overlap, overlap, has_all_words };
         }
         matches
     }
 
     /// Whether `word` is missing from the index, even after completing it, correcting its spelling or splitting it.
     pub(super) fn lacks(&self, word: &str) -> bool {
-        let may_be_unfinished = true;
-        stems(word).iter().any(|stem| {
-            !self.spellings.contains(stem)
-                && self.respell(stem, may_be_unfinished).is_none()
-                && self.split_compound(stem).is_none()
-        })
+        self.corrected(word).iter().any(|stem| !self.spellings.contains(stem))
     }
 
-    fn parse_question(&self, question: &str) -> Question {
+    /// The stems of a question, as the user probably meant them.
+    fn corrected(&self, question: &str) -> Vec<String> {
         let typed = stems(question);
-        let mut stems = Vec::new();
-        for (position, stem) in typed.iter().enumerate() {
-            match self.respell(stem, position + 1 == typed.len()) {
-                Some(spelling) => stems.push(spelling.clone()),
-                None => {
-                    stems.extend(self.split_compound(stem).unwrap_or_else(|| vec![stem.clone()]));
-                }
-            }
-        }
-        let spellings = canonical(&stems);
-        let known = |spelling: &&str| self.words.get(*spelling).copied();
-        let in_order: Vec<_> = spellings.iter().filter_map(known).collect();
-        let distinct: BTreeSet<_> = in_order.iter().copied().collect();
-        let unknown_count = spellings.len() - in_order.len();
-        let weight = self.weight(&distinct) + float(unknown_count) * UNKNOWN_WORD_WEIGHT;
-        let mut subjects: BTreeSet<_> =
-            spellings.iter().filter(|spelling| !is_weak(spelling)).filter_map(known).collect();
-        if subjects.is_empty() && (unknown_count == 0 || spellings.contains(&"raft")) {
-            subjects.clone_from(&distinct);
-        }
-        Question { in_order, distinct, weight, subjects, unknown_count }
+        let correct =
+            |(number, stem): (usize, &String)| match self.respell(stem, number == typed.len()) {
+                Some(spelling) => vec![spelling.clone()],
+                None => self.split_compound(stem).unwrap_or_else(|| vec![stem.clone()]),
+            };
+        (1..).zip(&typed).flat_map(correct).collect()
     }
 
     /// Returns the known stem that the user probably meant. The last word of a question may be unfinished.
@@ -254,37 +197,6 @@ impl Index {
 
     fn weight<'w>(&self, words: impl IntoIterator<Item = &'w Word>) -> f32 {
         words.into_iter().map(|&word| self.weights[word]).sum()
-    }
-
-    fn names_subject(&self, text: &Text, question: &Question) -> bool {
-        let negation = self.negation.iter().filter(|word| question.distinct.contains(word));
-        let mut words = question.subjects.iter().chain(negation);
-        words.all(|word| text.phrasings.iter().any(|phrasing| phrasing.contains(word)))
-    }
-
-    fn score_title_and_pairs(&self, text: &Text, question: &Question) -> f32 {
-        let mut in_pairs = 0.0;
-        for pair in question.in_order.windows(2) {
-            if text.phrasings.iter().any(|phrasing| phrasing.windows(2).any(|own| own == pair)) {
-                in_pairs += self.weight(pair) / 2.0;
-            }
-        }
-        let in_title =
-            self.weight(question.subjects.iter().filter(|word| text.phrasings[0].contains(word)));
-        (TITLE_FACTOR * in_title + PAIRS_FACTOR * in_pairs) / question.weight
-    }
-
-    /// From 0 if a phrasing shares no word with the question, to 1 if they have the same words.
-    fn closeness(&self, phrasing: &[Word], question: &Question) -> f32 {
-        let shared = self.weight(question.distinct.iter().filter(|word| phrasing.contains(word)));
-        if shared == 0.0 {
-            return 0.0;
-        }
-        let closeness = shared / (self.weight(phrasing) * question.weight).sqrt();
-        let is_negation = |word: &Word| Some(*word) == self.negation;
-        let is_opposite =
-            phrasing.iter().any(is_negation) && !question.distinct.iter().any(is_negation);
-        if is_opposite { closeness * OPPOSITE_FACTOR } else { closeness }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
 //! If the search names an action, its key comes first.
 //!
-//! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by
-//! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the
+//! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`].
+//! A *certain* (high-confidence) match is shown in full. If there is none, the
 //! best match is shown as a *guess*. The other matches are one-line *choices*, which the user can open.
 //!
 //! [`controls`] has the keys, actions, statements, settings and plays.
@@ -11,7 +11,6 @@
 mod answers;
 mod controls;
 mod index;
-mod intent;
 pub mod manual;
 mod paper_terms;
 mod ranking;
@@ -32,7 +31,7 @@ use crate::tui::toolkit::wrap::{wrap, wrap_beside};
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::ResolvedKey;
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
-use paper_terms::{SECTIONS, TERMS, TermSearch};
+use paper_terms::{SECTIONS, TERMS, is_same_term};
 use ranking::{Results, Topic};
 use sections::Passage;
 
@@ -273,10 +272,9 @@ pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
 /// Whether a search names a figure, a section or a term of the paper.
 pub(crate) fn names_part_of_paper(search: &str) -> bool {
     let search = normalized(search);
-    let term_search = TermSearch::new(&search);
     figures::number_in(&search).is_some()
         || !section_lines(&search).is_empty()
-        || TERMS.iter().any(|term| term_search.best_match(term).is_some())
+        || TERMS.iter().any(|term| term.names().any(|name| is_same_term(&search, name)))
 }
 
 /// The section with the number that the search names, and its subsections.

@@ -1,5 +1,6 @@
 //! Parses `assets/paper-terms.txt`, an index of the Raft paper's terms and sections, and matches a search against it.
 
+use super::words::usual_spelling;
 use std::sync::LazyLock;
 
 /// The file describes its own format.
@@ -58,69 +59,22 @@ pub(super) fn section_in(search: &str) -> Option<&str> {
     if is_section { Some(number) } else { None }
 }
 
-/// How well a search fits a name, best first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Fit {
-    /// The search is the name, or its plural.
-    Exact,
-    Prefix,
-    /// The search begins a later word of the name.
-    LaterWord,
-}
-
-/// The name under which a search has found a term.
-pub(super) struct TermMatch {
-    pub(super) name: &'static str,
-    pub(super) fit: Fit,
-}
-
-/// A search, prepared so that `match index`, `match_index` and `matchIndex[]` are the same.
-pub(super) struct TermSearch {
-    normalized: String,
-}
-
-impl TermSearch {
-    /// `search` must be in lower case.
-    pub(super) fn new(search: &str) -> Self {
-        // The paper says "the RequestVote RPC" and "the Log Matching Property".
-        let phrase = search.trim().trim_start_matches("the ");
-        let without_suffix =
-            [" rpcs", " rpc", " property"].iter().find_map(|suffix| phrase.strip_suffix(suffix));
-        Self { normalized: normalize(without_suffix.unwrap_or(phrase)).collect() }
-    }
-
-    /// The term's name that fits best, if any fits.
-    pub(super) fn best_match(&self, term: &PaperTerm) -> Option<TermMatch> {
-        let matches =
-            term.names().filter_map(|name| Some(TermMatch { name, fit: self.fit(name)? }));
-        matches.min_by_key(|term_match| term_match.fit)
-    }
-
-    fn fit(&self, name: &str) -> Option<Fit> {
-        if self.is_name_or_plural(name) {
-            return Some(Fit::Exact);
-        }
-        if self.is_prefix_of(name) {
-            return Some(Fit::Prefix);
-        }
-        let mut later_words = name.match_indices([' ', '-']).map(|(offset, _)| &name[offset..]);
-        if later_words.any(|words| self.is_prefix_of(words)) { Some(Fit::LaterWord) } else { None }
-    }
-
-    fn is_name_or_plural(&self, name: &str) -> bool {
-        /// Pairs of a plural ending in the search and the matching singular ending in the name.
-        const ENDINGS: [(&str, &str); 4] = [("", ""), ("s", ""), ("es", ""), ("ies", "y")];
-        ENDINGS.iter().any(|(search_ending, name_ending)| {
-            let stem = self.normalized.strip_suffix(search_ending);
-            stem.is_some_and(|stem| normalize(name).eq(stem.chars().chain(name_ending.chars())))
-        })
-    }
-
-    fn is_prefix_of(&self, text: &str) -> bool {
-        let length = self.normalized.len();
-        // One or two letters would begin too many terms.
-        length > 2 && normalize(text).take(length).eq(self.normalized.chars())
-    }
+/// Whether a search in lower case is a term's name or its plural. `match index`, `match_index` and `matchIndex[]` are the same.
+pub(super) fn is_same_term(search: &str, name: &str) -> bool {
+    /// Pairs of a plural ending in the search and the matching singular ending in the name.
+    const ENDINGS: [(&str, &str); 4] = [("", ""), ("s", ""), ("es", ""), ("ies", "y")];
+    // The paper says "the RequestVote RPC" and "the Log Matching Property".
+    let phrase = &*usual_spelling(search.trim().trim_start_matches("the "));
+    let name = &*usual_spelling(name);
+    let phrase = [" rpcs", " rpc", " property"]
+        .iter()
+        .find_map(|it| phrase.strip_suffix(it))
+        .unwrap_or(phrase);
+    ENDINGS.iter().any(|(plural, singular)| {
+        phrase
+            .strip_suffix(plural)
+            .is_some_and(|stem| normalize(stem).chain(singular.chars()).eq(normalize(name)))
+    })
 }
 
 /// The letters and digits of a text, in lower case.

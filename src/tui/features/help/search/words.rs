@@ -131,18 +131,11 @@ pub(super) fn synonym_stems() -> impl Iterator<Item = &'static String> {
 
 /// Whether a canonical word, such as `why` or `can`, says nothing about a question's subject.
 pub(super) fn is_weak(word: &str) -> bool {
-    const WEAK: [&str; 16] = [
-        "what", "why", "how", "when", "who", "wher", "can", "happen", "not", "my", "howto", "need",
-        "raft", "work", "use", "support",
+    const WEAK: [&str; 17] = [
+        "what", "why", "how", "when", "who", "wher", "can", "happen", "harm", "not", "my", "howto",
+        "need", "raft", "work", "use", "support",
     ];
     WEAK.contains(&word)
-}
-
-/// Whether a canonical word is so common in everyday English that it says little about a question's subject.
-pub(super) fn is_vague(word: &str) -> bool {
-    const VAGUE: &str = "after befor differenc different giv mak mor one only over own put run sam set show tak two \
-        again already alway bad between good idea instead let mod now right through too want";
-    VAGUE.split(' ').any(|vague| vague == word)
 }
 
 /// Whether two titles share at least three quarters of the words that name their subjects.
