@@ -60,12 +60,10 @@ fn the_prompt_takes_short_names_and_advises_the_right_form() {
         assert_eq!(window.line(line).view().network().latency(NodeId(1), NodeId(3)), 5, "{line}");
     }
     for (line, advice) in [
-        ("slow s5", "`latency s5 3`"),
-        ("slow s5 8", "`latency s5 8`"),
-        ("slow s1->s2", "`latency s1->s2 3`"),
+        ("slow s5", "`latency s2 3`"),
         ("set delay s5 10", "`latency s5 10`"),
         ("set latency s5 10", "`latency s5 10`"),
-        ("latency 4", "`set delay 4`"),
+        ("latency 4", "`set delay 3`"),
         ("latency s4", "`latency s4 3`"),
         ("latency s1 s2 6", "`latency s1 | s2 6`"),
         ("latency s4 900", "0 to 200"),

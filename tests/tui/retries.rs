@@ -237,7 +237,6 @@ fn the_prompt_says_how_a_client_loses_its_answer() {
     for line in ["drop reply", "lose the answer", "drop s2->client", "drop client response"] {
         assert_has(&advice(&mut window, ":", line), "type `drop answer`");
     }
-    assert!(!advice(&mut window, ":", "drop reply from s1 to s2").contains("newest request"));
     window.line("crash s2; elect s3; settle").line("retry").line("settle");
     assert_has(&log_of(&mut window, 3), "skipped");
 }

@@ -111,7 +111,7 @@ pub(crate) fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
 }
 
 /// The verb of the play language or of the window that a misspelled word resembles.
-pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
+fn nearest_verb(word: &str) -> Option<&'static str> {
     let language_verbs = verbs().map(|verb| verb.word);
     let window_verbs = WINDOW_VERBS.iter().copied().map(|(word, ..)| word);
     let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);

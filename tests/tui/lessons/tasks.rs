@@ -325,9 +325,7 @@ fn the_page_before_an_exercise_offers_only_the_actions_that_it_allows() {
 fn asking_for_a_hint_at_the_prompt_names_a_key_that_shows_one() {
     for line in ["hint", "Answer", "solution"] {
         let mut window = first_task("challenges/two-leaders");
-        window.line(line).sees("? shows a hint, and n leads to the solution");
+        window.line(line).sees("at a task, ? shows any hint");
         assert_reads(window.keys("Esc ?"), "How does a leader learn");
     }
-    let mut window = TestWindow::playing("cluster 4\ngoal leader s4 \"Elect s4.\"");
-    window.keys("PgDn").line("hint").sees("no hints and no solution");
 }

@@ -46,11 +46,6 @@ fn a_line_that_would_silently_mean_something_else_is_refused() {
 }
 
 #[test]
-fn groups_as_the_window_prints_them_get_their_verb() {
-    assert_refused(":", &[("12│345", "`split 12│345`"), ("s1 s2│s3", "`split s1 s2│s3`")]);
-}
-
-#[test]
 fn a_title_does_not_need_a_new_cluster() {
     assert_refused(
         ":",

@@ -158,12 +158,6 @@ pub(crate) fn key_named(word: &str, view: &View<'_>) -> Option<&'static KeyBindi
         .find(|binding| binding.label.usual().eq_ignore_ascii_case(word) || binding.shown() == word)
 }
 
-/// The first key whose description has this word.
-pub(crate) fn key_described_by(word: &str, view: &View<'_>) -> Option<&'static KeyBinding> {
-    let is_word = |other: &str| word.len() > 3 && other.eq_ignore_ascii_case(word);
-    pane_keys(view).find(|binding| binding.sentence.split([' ', ',', ';', ':']).any(is_word))
-}
-
 fn pane_keys(view: &View<'_>) -> impl Iterator<Item = &'static KeyBinding> {
     view.keymap
         .bindings

@@ -3,6 +3,7 @@
 //! [`reading`] turns the line into a [`Command`], which [`mod@preview`] describes while the user types, and which
 //! `App::run_command` carries out on Enter. So the preview and the action cannot disagree.
 
+mod advice;
 pub(crate) mod command;
 pub(crate) mod completion;
 pub(crate) mod draw;
@@ -11,11 +12,9 @@ pub(crate) mod keys;
 pub(crate) mod new_cluster;
 mod preview;
 mod reading;
-mod retries;
 pub mod state;
 mod statements;
 mod verbs;
-mod wishes;
 
 use crate::tui::cluster_panes::now::offers::minority_split;
 use crate::tui::features::causes;

@@ -3,7 +3,6 @@
 use super::command::{Command, check_command, mark_names};
 use super::hints::{check_server, suggest_key};
 use super::new_cluster::{advise_new_cluster, read_new_cluster};
-use super::retries;
 use super::statements::read_statements;
 use super::verbs::read_window_command;
 use crate::raft::node::Role;
@@ -14,7 +13,7 @@ use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::{Instruction, parse_play};
 use crate::tui::features::saving::hand_in;
 use crate::tui::parsers::moment::{self, Destination};
-use crate::tui::parsers::{client, groups};
+use crate::tui::parsers::{client, first_word, groups, is_one_of};
 use crate::tui::state::{App, PromptKind, SERVERS_MAX};
 use crate::tui::toolkit::input::script::ascii_equivalent;
 use crate::tui::toolkit::pace::Speed;
@@ -24,12 +23,9 @@ use crate::tui::toolkit::theme::Palette;
 pub(super) fn read_line(app: &App, kind: PromptKind, line: &str) -> Result<Command, String> {
     let command = match kind {
         PromptKind::Command => read_command(app, line)?,
-        PromptKind::Client if retries::is_statement(line) => read_command(app, line)?,
-        PromptKind::Client => {
-            read_client_command(app, line, client_target(app)).map_err(|error| {
-                retries::advise(line).or_else(|| suggest_key(app, line)).unwrap_or(error)
-            })?
-        }
+        PromptKind::Client if is_about_retries(line) => read_command(app, line)?,
+        PromptKind::Client => read_client_command(app, line, client_target(app))
+            .map_err(|error| suggest_key(app, line).unwrap_or(error))?,
         PromptKind::Groups => {
             read_groups(app, line).map_err(|error| suggest_key(app, line).unwrap_or(error))?
         }
@@ -44,6 +40,13 @@ pub(super) fn read_line(app: &App, kind: PromptKind, line: &str) -> Result<Comma
     };
     check_command(app, &command)?;
     Ok(command)
+}
+
+/// Whether a line at the client's prompt is the statement `retry` or `drop answer`.
+fn is_about_retries(line: &str) -> bool {
+    let (verb, rest) = first_word(line);
+    let drops_answer = is_one_of(verb, "drop") && is_one_of(first_word(rest).0, "answer");
+    drops_answer || (is_one_of(verb, "retry resend") && !client::is_explicit(line))
 }
 
 fn go_to_only_mark(app: &App) -> Result<Command, String> {

@@ -1,10 +1,8 @@
 //! Statements at the `:` prompt: as in a play, or as shorthand for a partition, a setting or a client command.
 
 use super::command::Command;
-use super::hints::{describe_error, suggest_setting};
+use super::hints::{describe_error, with_advice};
 use super::reading::{read_client_command, read_command, read_groups, read_setting};
-use super::retries;
-use super::wishes::suggest_command;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
 use crate::sim::play::names::is_number;
@@ -41,10 +39,8 @@ pub(super) fn read_statements(app: &App, line: &str) -> Result<Command, String> 
         }
         _ if parts.iter().filter(|part| has_word(part, "as")).count() > 1 => return Err(error),
         [part] => {
-            return read_shorthand(app, part).map_err(|error| {
-                let advice = number_mistake(part).or_else(|| retries::advise(part));
-                advice.or_else(|| suggest_command(app, part)).unwrap_or(error)
-            });
+            return read_shorthand(app, part)
+                .map_err(|error| number_mistake(part).unwrap_or_else(|| with_advice(part, error)));
         }
         _ => {}
     }
@@ -142,8 +138,7 @@ fn read_verb(app: &App, text: &str, verb: &str) -> Result<Command, String> {
     };
     match menu::complete_with_server(app, verb) {
         Some(statement) if first_word(text).1.is_empty() => Ok(Command::BareVerb(statement)),
-        _ => Err(suggest_setting(app, text, verb)
-            .unwrap_or_else(|| describe_error(app, text, verb, error))),
+        _ => Err(describe_error(app, text, verb, error)),
     }
 }
 
