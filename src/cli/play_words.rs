@@ -34,10 +34,16 @@ pub fn join_first_words(args: &mut Vec<OsString>) -> Result<(), String> {
     // A single argument is resolved when it is read. `practice` is respelled, or the parser would take it for the command.
     if let [word] = words[..] {
         let wants_help = args.iter().any(|arg| arg == "-h" || arg == "--help");
-        if word != PRACTICE || wants_help || sources::is_on_disk(word.as_ref()) {
+        if word != PRACTICE || wants_help {
             return Ok(());
         }
-        args[1] = "practise".into();
+        if sources::is_on_disk(word.as_ref()) {
+            // The notice about that file needs the name as it was typed.
+            let name = args.remove(1);
+            args.extend(["--".into(), name]);
+        } else {
+            args[1] = "practise".into();
+        }
         return Ok(());
     }
     let Some(name) = sources::built_in_name(&words.join(" ")) else { return Ok(()) };

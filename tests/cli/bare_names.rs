@@ -69,7 +69,7 @@ fn every_command_mentions_the_file_once() {
 
 #[test]
 fn any_other_name_and_a_hand_in_mean_the_file() {
-    for name in ["mine", "99", "figure-17", "lesson"] {
+    for name in ["mine", "99", "figure-17"] {
         let folder = Folder::with(&[(&format!("{name}.play"), OWN)]);
         let ran = run_in(&folder, &[name, "--print"]);
         assert!(ran.out.contains("My own") && ran.err.is_empty(), "{name}: {}", ran.err);

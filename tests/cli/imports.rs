@@ -20,7 +20,7 @@ fn no_files_import_each_other_in_a_circle() {
 fn no_file_imports_from_a_higher_layer() {
     let layer = |module: &Module| match module.first().map(String::as_str) {
         None => 4,
-        Some("parser") => 3,
+        Some("command_line" | "usage_errors" | "parser") => 3,
         Some("help") => 2,
         Some("commands") => 1,
         Some(_) => 0,

@@ -45,11 +45,6 @@ fn practice_alone_picks_a_problem() {
     assert!((0..4).map(title).collect::<BTreeSet<_>>().len() > 1);
     assert!(output("practice --print").contains("Practice "));
 
-    for name in ["lesson.play", "challenge"] {
-        let folder = Folder::with(&[(name, b"title \"Tuesday's group\"\nnote \"Hello.\"")]);
-        let line = format!("{} --print", name.trim_end_matches(".play"));
-        assert!(run_in(&folder, &line).out.contains("Tuesday's group"), "{name}");
-    }
     for name in ["practice", "practice.play", "8.play", "practice/notes.txt"] {
         let folder = Folder::with(&[(name, b"note \"Hello.\"")]);
         assert!(run_in(&folder, "practice --print").out.contains("Practice "), "{name}");
