@@ -1,7 +1,6 @@
 //! The `find` command: it prints a play that reaches the condition, or else reports how far it searched.
 
-use crate::support::cli::{Folder, program, run, run_command, run_with};
-use crate::support::shell::{shell, with_native_quotes};
+use crate::support::cli::{Folder, run, run_with};
 use serde_json::Value;
 
 #[test]
@@ -85,66 +84,6 @@ fn a_starting_play_that_fails_is_reported_with_its_position() {
 }
 
 #[test]
-fn a_failed_search_suggests_commands_that_succeed() {
-    let folder = Folder::with(&[]);
-    for words in [
-        &["violation acknowledged-kept", "--break", "commit-own-term-only"][..],
-        &["s1 commit >= 12", "--nodes", "3"],
-    ] {
-        follow_advice(&folder, &[&["--budget", "4000"], words].concat(), "");
-    }
-}
-
-#[test]
-fn suggested_commands_overwrite_no_file() {
-    let led: &[u8] = b"cluster 3\nrepeat 5: elect s1\n";
-    let folder = Folder::with(&[("part-1.play", led), ("part-2.play", b"# mine")]);
-    let advice = follow_advice(&folder, &["s1 term>=11", "part-1.play", "--budget", "300"], "");
-    assert!(advice[0].ends_with(" > part-3.play"), "{advice:?}");
-    assert_eq!(std::fs::read(folder.path("part-1.play")).expect("it is there"), led);
-    assert_eq!(std::fs::read(folder.path("part-2.play")).expect("it is there"), b"# mine");
-}
-
-#[test]
-fn no_intermediate_goal_is_suggested_that_already_holds() {
-    let folder = Folder::with(&[("led.play", b"cluster 3\nrepeat 9: elect s1\n")]);
-    let advice = follow_advice(&folder, &["s1 term>=11", "led.play", "--budget", "3"], "");
-    assert_eq!(advice, [with_native_quotes("granary-tui find 's1 term>=11' led.play")]);
-}
-
-#[test]
-fn suggestions_for_a_play_from_standard_input_work_without_that_input() {
-    let folder = Folder::with(&[]);
-    let input = "cluster 3\nrepeat 5: elect s1\nmark here\nrepeat 5: elect s1\n";
-    let words = ["s1 term>=7", "-", "--at", "here", "--budget", "3"];
-    follow_advice(&folder, &words, input);
-}
-
-/// Runs a search that fails, and then the commands that it suggests. Each must find something new, and the last must
-/// print a passing play.
-fn follow_advice(folder: &Folder, words: &[&str], input: &str) -> Vec<String> {
-    let mut search = program(&[&["find"], words].concat());
-    let ran = run_command(search.current_dir(folder.path("")), input.as_bytes());
-    assert_eq!((ran.code, ran.out.as_str()), (1, ""), "{}", ran.err);
-    let lines: Vec<_> =
-        ran.err.lines().filter(|line| line.starts_with("granary-tui find ")).collect();
-    assert!(!lines.is_empty(), "{}", ran.err);
-    let mut found = String::new();
-    for line in &lines {
-        let ran = shell(folder, line);
-        assert_eq!(ran.code, 0, "{line}");
-        found = ran.out;
-        if let Some((_, file)) = line.rsplit_once(" > ") {
-            found = std::fs::read_to_string(folder.path(file)).expect("it was written");
-        }
-        assert!(!found.contains("it already held"), "{line}\n{found}");
-    }
-    let ran = run_with(&["run", "-"], found.as_bytes());
-    assert_eq!(ran.code, 0, "{}", ran.out);
-    lines.into_iter().map(str::to_owned).collect()
-}
-
-#[test]
 fn a_search_for_a_linearizability_violation_reads_the_written_key() {
     for key in ["x", "y"] {
         let play = format!(
@@ -196,7 +135,7 @@ fn the_reported_depth_is_the_length_of_the_path_and_run_do_replays_it() {
 }
 
 #[test]
-fn advice_copes_with_the_largest_number() {
+fn a_search_copes_with_the_largest_number() {
     // The only server cannot start again, so each trial search ends at once.
     let start = "cluster 1; elect s1; settle; submit x=1; submit x=2; crash s1; rot s1 1";
     let ran = run(&["find", "--do", start, "s1 commit>=9223372036854775808"]);
