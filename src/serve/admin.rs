@@ -15,7 +15,6 @@ use super::socket;
 use super::socket_owner::{ClusterOwner, UntrustedListener};
 use crate::raft::ids::{NODES_MAX, NodeId, NodeSet};
 use crate::sim::follow::cluster_file::{ClusterSpec, read_address};
-use std::io::ErrorKind;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::thread;
@@ -51,8 +50,6 @@ pub struct Admin {
     foreign_address: Option<String>,
     /// Why a local listener was not trusted during the last `fetch_members`.
     distrust: Option<String>,
-    /// An address whose server hung up during the last `fetch_members`. Servers with an older handshake do that.
-    legacy_address: Option<String>,
 }
 
 impl Admin {
@@ -75,7 +72,6 @@ impl Admin {
             contacts: Vec::new(),
             foreign_address: None,
             distrust: None,
-            legacy_address: None,
         };
         for address in addresses {
             admin.add_contact(&address);
@@ -213,7 +209,6 @@ impl Admin {
     fn fetch_members(&mut self) -> Result<MembersReport, AdminError> {
         let mut asked_addresses = Vec::new();
         let mut last_report = None;
-        self.legacy_address = None;
         self.distrust = None;
         while let Some(address) = self.next_contact(&mut asked_addresses) {
             let Ok(reply) = self.ask(&address, AdminRequest::List) else { continue };
@@ -294,7 +289,7 @@ impl Admin {
         mut on_wait: impl FnMut(&str) -> anyhow::Result<()>,
     ) -> Result<(NodeId, TcpStream), AdminError> {
         let mut report = match self.fetch_members() {
-            Err(AdminError::Unavailable(reason)) => return Err(self.no_backup_error(&reason)),
+            Err(AdminError::Unavailable(reason)) => return Err(no_backup_error(&reason)),
             result => result?,
         };
         let mut deadline = Instant::now() + self.change_timeout();
@@ -302,9 +297,6 @@ impl Admin {
             let mut status = "waiting for a leader";
             if report.reply.is_from_leader() {
                 let leader = NodeId(report.reply.list.reported_by);
-                if !report.reply.sends_backups {
-                    return Err(earlier_release_error(&format!("{leader}, the leader, runs")));
-                }
                 match self.call(&report.address, AdminRequest::Backup) {
                     Ok((stream, reply)) if reply.status == AdminStatus::Done => {
                         socket::set_timeout(&stream, BACKUP_TIMEOUT)
@@ -321,16 +313,7 @@ impl Admin {
             on_wait(status).map_err(to_failure)?;
             self.fetch_again(&mut report);
         }
-        Err(self.no_backup_error(&describe_obstacle(&report.reply)))
-    }
-
-    fn no_backup_error(&self, reason: &str) -> AdminError {
-        if let Some(address) = &self.legacy_address {
-            return earlier_release_error(&format!("the server at {address} seems to run"));
-        }
-        AdminError::Unavailable(format!(
-            "no leader could send a backup: {reason}. To back up stopped servers, name their folders with --from"
-        ))
+        Err(no_backup_error(&describe_obstacle(&report.reply)))
     }
 
     /// How long a change may take: long enough for a few elections, and for a few servers that do not answer.
@@ -363,12 +346,7 @@ impl Admin {
         let not_sent = |_| Unanswered { may_have_arrived: false };
         let mut stream =
             socket::connect(address, CONNECT_TIMEOUT, ANSWER_TIMEOUT).map_err(not_sent)?;
-        let greeting = Greeting::exchange(&mut stream).map_err(|error| {
-            if error.kind() == ErrorKind::Unsupported {
-                self.legacy_address = Some(address.to_owned());
-            }
-            not_sent(error)
-        })?;
+        let greeting = Greeting::exchange(&mut stream).map_err(not_sent)?;
         if request.checks_files() {
             socket::set_timeout(&stream, FILE_CHECK_TIMEOUT).map_err(not_sent)?;
         }
@@ -463,11 +441,9 @@ fn describe_obstacle(reply: &AdminReply) -> String {
     }
 }
 
-/// `subject` begins the message, as in "s1, the leader, runs".
-fn earlier_release_error(subject: &str) -> AdminError {
-    AdminError::Refused(format!(
-        "{subject} an earlier release, which cannot send a backup. Upgrade it, or stop the servers and name their folders \
-         with --from"
+fn no_backup_error(reason: &str) -> AdminError {
+    AdminError::Unavailable(format!(
+        "no leader could send a backup: {reason}. To back up stopped servers, name their folders with --from"
     ))
 }
 

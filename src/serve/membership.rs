@@ -3,7 +3,6 @@
 //! Every request is answered at once. The caller repeats it, to the current leader, until the change is committed.
 
 use super::peers::admin_call::{AdminReply, AdminRequest, AdminStatus, Change, Member, MemberList};
-use super::peers::handshake;
 use super::peers::links::Links;
 use super::replica::Replica;
 use super::roll_call::{Attendance, RollCall};
@@ -46,7 +45,6 @@ impl Membership<'_> {
         AdminReply {
             status,
             list: member_list(node, self.links),
-            handshake: handshake::VERSION,
             next_number: Some(self.links.directory.next_number().0),
             obstacle: self.links.founding.describe().or_else(|| obstacle(node)),
             sends_backups: true,

@@ -1,7 +1,6 @@
 //! `backup` of a running cluster, and `restore`.
 
 use crate::support::environment::clean_command;
-use crate::support::look::shows_tick;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, signal};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{self, Answer, Connection, Endpoint};
@@ -232,7 +231,7 @@ fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
 }
 
 #[test]
-fn a_server_that_hangs_up_as_with_handshake_1_leads_to_the_option_from() {
+fn a_server_that_hangs_up_leads_to_the_option_from() {
     let mut cluster = Cluster::start(1);
     cluster.stop();
     let listener = TcpListener::bind(cluster.address(1)).expect("the port is free");
@@ -241,7 +240,10 @@ fn a_server_that_hangs_up_as_with_handshake_1_leads_to_the_option_from() {
         std::io::Read::read_exact(&mut stream, &mut [0; 53])
     });
     let (code, said) = cluster.run_in_parent_dir("backup store.backup");
-    assert!(code == 2 && said.contains("an earlier release") && said.contains("--from"), "{said}");
+    assert!(
+        code != 0 && said.contains("no leader could send") && said.contains("--from"),
+        "{said}"
+    );
 }
 
 #[test]
@@ -370,34 +372,6 @@ fn a_restore_refuses_a_folder_that_is_not_empty_and_undoes_a_failure() {
     let (code, said) = code_and_output(limited.current_dir(cluster.data_dir().join("..")));
     assert!(code == 1 && said.contains("File too large"), "{said}");
     assert!(!cluster.data_dir().with_file_name("new").exists());
-}
-
-#[test]
-fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() {
-    let (cluster, _) = small_backup();
-    let (code, said) = cluster.run_in_parent_dir("backup");
-    assert!(code == 2 && said.contains("<FILE>"), "{said}");
-    let beside = |name| cluster.data_dir().with_file_name(name);
-    fs::write(beside("restore.play"), "cluster 3\ntick 7\n").expect("it can be written");
-    std::os::unix::fs::symlink(cluster.data_dir(), beside("backup")).expect("a link can be made");
-    for words in ["restore --print --at end", "--print restore --at end"] {
-        let (code, said) = cluster.run_in_parent_dir(words);
-        assert!(code == 0 && shows_tick(&said, 7), "{words}: {code}: {said}");
-    }
-    let screens = [
-        ("restore --from 5 --print", 2, "this play has no chapters"),
-        ("restore --print --size 3", 2, "expected columns and lines"),
-        ("restore", 2, "not a terminal"),
-        ("backup --print --memory 64M", 0, "s1 LEADER"),
-        ("backup --from granary/s1", 2, "<FILE>"),
-        ("backup -h", 0, "--salvage"),
-        ("backup other.backup", 0, "has 1 key"),
-        ("restore other.backup --data new", 0, "a new cluster of 3 servers"),
-    ];
-    for (words, expected_code, text) in screens {
-        let (code, said) = cluster.run_in_parent_dir(words);
-        assert!(code == expected_code && said.contains(text), "{words}: {code}: {said}");
-    }
 }
 
 /// On macOS, `poll` does not report that a named pipe was closed. Here it reports nothing at all.

@@ -155,7 +155,7 @@ fn a_listener_learns_nothing_even_from_a_server_whose_folder_spoke_handshake_1()
 }
 
 #[test]
-fn a_caller_with_an_older_handshake_gets_no_link_but_may_administer() {
+fn a_caller_with_an_older_handshake_is_refused() {
     let mut cluster = handshake_1_cluster();
     let _listener = listen_as_s2(&mut cluster);
     let secret = Secret::of(&cluster);
@@ -164,9 +164,9 @@ fn a_caller_with_an_older_handshake_gets_no_link_but_may_administer() {
     for checksum in [secret.checksum, secret.safe_checksum] {
         assert!(try_call(&cluster, 2, secret.word, &json!({"link": hello(checksum)})).is_err());
     }
-    // 0.1.15 calls in version 2, and needs these fields.
-    let (_, reply) = call(&cluster, 2, secret.word, &json!({"admin": "list"}));
-    assert_eq!(reply["admin"]["handshake"], 3);
+    assert!(try_call(&cluster, 2, secret.word, &json!({"admin": "list"})).is_err());
+    // The command `backup` of 0.2.0 needs this field.
+    let (_, reply) = call(&cluster, 3, secret.word, &json!({"admin": "list"}));
     assert_eq!(reply["admin"]["sends_backups"], true);
 }
 

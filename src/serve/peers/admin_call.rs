@@ -77,16 +77,13 @@ pub enum Change {
 pub struct AdminReply {
     pub status: AdminStatus,
     pub list: MemberList,
-    /// The server's version of the handshake. Unless it is told 3, a peer that runs 0.1.15 falls back to version 2.
-    #[serde(default)]
-    pub handshake: u8,
     /// The number for the next new server; `None` from releases without this field.
     #[serde(default)]
     pub next_number: Option<u64>,
     /// Why the server cannot accept a change now, if it leads or waits for founders. If this is set, `list` may include a change that is never committed.
     #[serde(default)]
     pub obstacle: Option<String>,
-    /// False for the releases that hang up on [`AdminRequest::Backup`].
+    /// Always true. Without it, the command `backup` of 0.2.0 refuses to ask.
     #[serde(default)]
     pub sends_backups: bool,
 }

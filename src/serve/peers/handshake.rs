@@ -21,10 +21,8 @@ use std::io::{self, ErrorKind, Read, Write};
 
 /// The first byte of a handshake. No Redis client begins with it.
 pub const FIRST_BYTE: u8 = 0;
-pub const VERSION: u8 = 3;
-/// The version in which 0.1.15 and earlier send an [`AdminRequest`]. It is refused for other calls, where its checksum
-/// reveals half of the secret.
-const ADMIN_VERSION: u8 = 2;
+const VERSION: u8 = 3;
+const MAGIC: [u8; 8] = [FIRST_BYTE, b'G', b'R', b'A', b'N', VERSION, 0, 0];
 /// The length of a caller's first message, which is padded with zeros.
 const OPENING_BYTES: usize = 53;
 const SIGNED_BYTES_MAX: u32 = 64 << 10;
@@ -132,16 +130,12 @@ impl ClusterKey {
     }
 }
 
-fn magic(version: u8) -> [u8; 8] {
-    [FIRST_BYTE, b'G', b'R', b'A', b'N', version, 0, 0]
-}
-
 impl Greeting {
     /// Exchanges the nonces, which reveals nothing. Fails with [`ErrorKind::Unsupported`] if the listener hangs up, as
     /// it does if it lacks this version.
     pub fn exchange(stream: &mut (impl Read + Write)) -> io::Result<Self> {
         let caller_nonce = random();
-        let mut opening = [magic(VERSION), caller_nonce.to_le_bytes()].concat();
+        let mut opening = [MAGIC, caller_nonce.to_le_bytes()].concat();
         opening.resize(OPENING_BYTES, 0);
         stream.write_all(&opening)?;
         match read_array(stream) {
@@ -170,18 +164,13 @@ impl Greeting {
 pub fn accept(stream: &mut (impl Read + Write), key: ClusterKey) -> io::Result<Caller> {
     let opening: [u8; OPENING_BYTES] = read_array(stream)?;
     let mut fields = &opening[..];
-    let received_magic = read_array(&mut fields)?;
-    let is_current = received_magic == magic(VERSION);
-    if !is_current && received_magic != magic(ADMIN_VERSION) {
+    if read_array(&mut fields)? != MAGIC {
         return Err(ErrorKind::Unsupported.into());
     }
     let nonce = u64::from_le_bytes(read_array(&mut fields)?);
     let listener_nonce = random();
     stream.write_all(&listener_nonce.to_le_bytes())?;
     let (call, is_signed) = read_signed(stream, key.secret, listener_nonce)?;
-    if !is_current && !matches!(call, Call::Admin(_)) {
-        return Err(ErrorKind::Unsupported.into());
-    }
     Ok(Caller { call, is_signed, nonce, key })
 }
 
