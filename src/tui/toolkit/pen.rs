@@ -17,8 +17,6 @@ use unicode_segmentation::UnicodeSegmentation;
 const REPLACEMENT: char = '?';
 /// The most bytes in one cell: a character and its combining marks.
 const CELL_BYTES_MAX: usize = 24;
-/// Enough bytes for any `u64` with a suffix.
-const NUMBER_BYTES_MAX: usize = 24;
 
 /// A cursor on one row. It borrows the row's cells as a slice, so writing a cell needs no coordinate arithmetic.
 pub struct Pen<'b> {
@@ -99,9 +97,7 @@ impl<'b> Pen<'b> {
 
     /// Writes a number right-aligned into exactly `width` columns, with a suffix (k, M, ...) if it is too long.
     pub fn number(&mut self, number: u64, width: u16, style: Style) -> &mut Self {
-        let mut bytes = [0; NUMBER_BYTES_MAX];
-        let text = abbreviated(number, width, &mut bytes);
-        self.right(text, width, style)
+        self.right(&abbreviated(number, width), width, style)
     }
 
     /// Writes styled spans.
@@ -258,7 +254,7 @@ pub(crate) fn digits(number: u64) -> u16 {
 }
 
 /// Formats a number in at most `width` columns, if possible: `12345`, `12k`, `1M`, but never `0M`.
-fn abbreviated(number: u64, width: u16, bytes: &mut [u8; NUMBER_BYTES_MAX]) -> &str {
+fn abbreviated(number: u64, width: u16) -> String {
     const UNITS: [&str; 7] = ["", "k", "M", "G", "T", "P", "E"];
     let mut rest = number;
     let mut unit = 0;
@@ -266,26 +262,7 @@ fn abbreviated(number: u64, width: u16, bytes: &mut [u8; NUMBER_BYTES_MAX]) -> &
         rest /= 1000;
         unit += 1;
     }
-    with_suffix(rest, UNITS[unit], bytes)
-}
-
-/// Formats a number and its unit into the end of `bytes`, without allocating.
-fn with_suffix<'a>(number: u64, unit: &str, bytes: &'a mut [u8; NUMBER_BYTES_MAX]) -> &'a str {
-    let mut start = bytes.len();
-    for &byte in unit.as_bytes().iter().rev() {
-        start -= 1;
-        bytes[start] = byte;
-    }
-    let mut rest = number;
-    loop {
-        start -= 1;
-        bytes[start] = b'0' + u8::try_from(rest % 10).unwrap_or(0);
-        rest /= 10;
-        if rest == 0 {
-            break;
-        }
-    }
-    std::str::from_utf8(&bytes[start..]).unwrap_or("")
+    format!("{rest}{}", UNITS[unit])
 }
 
 /// Resets an area to blank cells.
