@@ -30,10 +30,10 @@ pub fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]
 fn nothing_that_explains_counts_voters_itself() {
-    for path in crate::support::play_files::files_below(
-        &["src/sim/explain", "src/tui", "src/session"],
-        "rs",
-    ) {
+    let folders = ["src/sim/explain", "src/sim/play", "src/tui", "src/session"];
+    let paths = crate::support::play_files::files_below(&folders, "rs").into_iter();
+    // Presets are checked before there is a cluster to count in.
+    for path in paths.filter(|path| !path.ends_with("play/presets.rs")) {
         let text = std::fs::read_to_string(&path).expect("source is text");
         for call in [".majority()", "majority_of(", ".voters.len()", ".quorum()"] {
             assert!(!text.contains(call), "{} has `{call}`", path.display());

@@ -12,8 +12,8 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::wire::decode_command;
 use crate::raft::log::{Entry, Payload};
-use crate::raft::node::Role;
 use crate::raft::node::event::words::count;
+use crate::raft::node::{Role, Tally};
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::Message;
 use crate::sim::cluster::action::{Action, NodeSelector};
@@ -54,7 +54,7 @@ pub fn may_only_wait(task: &Task<'_>, actions: &[Action], nodes: u64) -> bool {
     verbs.all(|verb| ALWAYS_ALLOWED.contains(&verb) || task.left(verb, actions, nodes) == 0)
 }
 
-impl GoalCheck<'_> {
+impl<'a> GoalCheck<'a> {
     /// Whether any of these verbs is still allowed.
     fn may_use(&self, verbs: &[&str]) -> bool {
         let nodes = self.view.node_count() as u64;
@@ -170,19 +170,16 @@ impl GoalCheck<'_> {
     /// Returns a reason if too few servers are up for an election and the student may not restart the others.
     fn why_no_election(&self) -> Option<String> {
         let view = self.view;
-        let voters = view.members().voters;
-        let majority = view.members().majority();
-        let voters_up =
-            view.nodes().filter(|node| voters.contains(node.id()) && node.is_up()).count();
+        let up = self.voters_where(NodeView::is_up);
         let voters_may_change = self.may_use(&["restart", "add", "remove", "promote", "members"])
             || view.has_changed_members();
         // A candidate may still win with votes that were cast earlier.
         let has_candidate = view.nodes().any(|node| node.role() == Some(Role::Candidate));
-        if voters_up >= majority || voters_may_change || has_candidate {
+        if up.is_enough() || voters_may_change || has_candidate {
             return None;
         }
-        let servers_up = count(voters_up as u64, "server is up", "servers are up");
-        Some(format!("only {servers_up}, and a leader needs {majority} votes"))
+        let servers_up = count(up.counted().len() as u64, "server is up", "servers are up");
+        Some(format!("only {servers_up}, and a leader needs {} votes", up.needed()))
     }
 
     /// Returns a reason if the goal requires `candidate` to be in a term in which `voter` has already voted for another
@@ -250,11 +247,16 @@ impl GoalCheck<'_> {
             matches!(node.role(), Some(Role::Leader | Role::Candidate))
                 && node.hard_state().term == term
         });
-        let possible_votes =
-            self.view.nodes().filter(|node| node.hard_state().term <= term).count();
+        let possible_votes = self.voters_where(|node| node.hard_state().term <= term);
         let voters_may_change =
             self.view.has_changed_members() || self.may_use(&["remove", "members"]);
-        has_contender || voters_may_change || possible_votes >= self.view.members().majority()
+        has_contender || voters_may_change || possible_votes.is_enough()
+    }
+
+    fn voters_where(&self, is_counted: impl Fn(NodeView<'a>) -> bool) -> Tally {
+        let counted = self.view.nodes().filter(|node| is_counted(*node)).map(NodeView::id);
+        // With all rules on, a tally does not depend on the server that counts.
+        Tally::for_members(NodeId(1), self.view.members(), self.view.rules()).of(counted.collect())
     }
 
     /// Returns a reason if no log, message or store has this value for the key, and no client may write it.
