@@ -67,7 +67,7 @@ pub use parts::{feed, finding, journal};
 pub(crate) use queries::attempt::Attempt;
 pub(crate) use queries::{milestones, next_message, scenes};
 #[doc(hidden)]
-pub use queries::{quiz::last_sentence, surprises, why};
+pub use queries::{quiz::last_sentence, why};
 #[doc(hidden)]
 pub use simulation::opening::reloading;
 

@@ -12,7 +12,8 @@ const APP_FILES_MAX: usize = 12;
 const UI_FIELDS_MAX: usize = 20;
 
 /// Code that asks about lessons, questions, tasks or role play.
-const QUESTIONS_ABOUT_TEACHING: [&str; 21] = [
+const QUESTIONS_ABOUT_TEACHING: [&str; 22] = [
+    "has_own_pages",
     "playing_as",
     ".hides_answers",
     ".played",
@@ -28,7 +29,7 @@ const QUESTIONS_ABOUT_TEACHING: [&str; 21] = [
     "lecture",
     "has_answered",
     "Pane::Text",
-    "Pane::Be",
+    "Pane::RolePlay",
     "open_choices",
     "is_question_next",
     "is_answer_pending",

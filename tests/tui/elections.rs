@@ -1,4 +1,4 @@
-//! An election by hand: the key `<`, the footer's advice, the votes in the rows, a split vote, and the state diagram.
+//! An election by hand: the key `<`, the votes in the rows, a split vote, and the state diagram.
 
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
@@ -23,81 +23,17 @@ fn open_states(window: &mut TestWindow) -> &mut TestWindow {
     window.press_until("v", |it| it.layout().place(Pane::States).is_some())
 }
 
-/// The keys that the footer recommends for a split vote.
-fn recommended(window: &mut TestWindow) -> Option<String> {
-    let footer = footer(window);
-    let starts = ["split vote, press ", "steps), first press ", "Press "];
-    let (_, keys) = starts.into_iter().find_map(|start| footer.split_once(start))?;
-    Some(
-        keys.split([':', '.']).next()?.trim_end_matches(" to let time pass").replace(" then ", " "),
-    )
-}
-
 #[test]
-fn the_footer_alone_leads_from_two_candidates_to_a_split_vote() {
-    for servers in 3..=9 {
-        for (width, height) in SIZES {
-            let mut window = TestWindow::of(servers).sized(width, height);
-            window.keys("1 t 3 t");
-            for _ in 0..servers {
-                if let Some(keys) = recommended(&mut window) {
-                    window.keys(&keys);
-                }
-            }
-            // The smallest window has no room for Now below many rows.
-            window.size = (width.max(80), height.max(24));
-            assert!(is_split(&mut window), "{}", window.shown());
-            window.keys("s s s").sees("The vote is split: no server can win term 1");
-        }
-    }
-}
-
-#[test]
-fn the_footer_says_how_many_steps_a_split_vote_takes() {
-    TestWindow::of(5)
-        .keys("1 t 3 t")
-        .sees("s2 will hear s1 first. For a split vote (2 steps), first press 5 then t.");
-    for servers in 3..=9 {
-        for (width, height) in SIZES {
-            let mut window = TestWindow::of(servers).sized(width, height);
-            window.keys("1 t 3 t");
-            let mut footers = Vec::new();
-            // Bounded: each step uses up a voter.
-            while footer(&mut window).contains("a split vote") {
-                footers.push(footer(&mut window));
-                let keys = recommended(&mut window).expect("it names keys");
-                window.keys(&keys);
-            }
-            for (steps, text) in (1..).zip(footers.iter().rev()) {
-                let is_true = if steps == 1 {
-                    text.contains("For a split vote, press")
-                } else {
-                    text.contains(&format!("({steps} steps)"))
-                        || (width < 80 && text.contains("To start a split vote"))
-                };
-                assert!(is_true, "{servers} servers, {steps} steps: {text}");
-            }
-        }
-    }
-}
-
-#[test]
-fn the_footer_says_that_votes_are_in_flight_while_the_candidate_has_not_counted_them() {
+fn a_candidate_counts_its_votes_only_when_they_arrive() {
     let mut window = TestWindow::of(5);
-    window
-        .keys("1 t 3 t 5 t s")
-        .sees_remark(1, "has 1 vote")
-        .sees("2 votes for s1 are still in flight");
-    window.keys("s").assert_status(1, "LEADER 1").misses("still in flight");
+    window.keys("1 t 3 t 5 t s").sees_remark(1, "has 1 vote");
+    window.keys("s").assert_status(1, "LEADER 1");
 }
 
 #[test]
-fn the_advice_also_works_against_a_leader() {
+fn the_vote_can_be_split_against_a_leader() {
     let mut window = after(5, "elect s2; settle");
-    window
-        .keys("1 t 3 t 5 t")
-        .sees("s2 will hear s1 first. For a split vote, press 2 then < then 3");
-    window.keys("2 < 3 s").sees("The vote is split: no server can win term 2");
+    window.keys("1 t 3 t 5 t 2 < 3 s").sees("The vote is split: no server can win term 2");
 }
 
 #[test]
@@ -111,7 +47,6 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
     assert_eq!(window.app.ui.selection.server(), NodeId(2));
     window.assert_status(2, "follower 1").sees_remark(2, "voted for s3");
     window.assert_status(1, "CANDIDATE 1").sees_remark(1, "has 1 vote, needs 3");
-    window.sees("s4 will hear s1 first, and the vote will be split");
     assert!(!is_split(&mut window));
     let line = replay_lines(&window.app.simulation, usize::MAX).expect("the run is short");
     assert!(line.contains("deliver s3->s2"), "{line}");

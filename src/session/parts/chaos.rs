@@ -120,11 +120,6 @@ impl Chaos {
         }
     }
 
-    /// Whether the cluster has settled, so that the next action is at most [`REST_TICKS`] away.
-    pub(crate) fn is_about_to_act(&self) -> bool {
-        self.is_resting
-    }
-
     /// A description of the last action, such as `crashed the leader, s2`, and the moment after that action.
     pub(crate) fn report(&self) -> Option<(&str, Moment)> {
         self.report.as_ref().map(|(text, moment)| (text.as_str(), *moment))

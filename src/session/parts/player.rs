@@ -115,7 +115,7 @@ impl Player {
     }
 
     /// Queues the actions that make the servers run on their own. They are undone together.
-    pub fn queue_waking(&mut self, actions: Vec<Action>) {
+    pub fn queue_takeover(&mut self, actions: Vec<Action>) {
         for (index, action) in actions.into_iter().enumerate() {
             // The feed should still show the events of a completed sync.
             let is_hidden_setup = !matches!(action, Action::Node(_, NodeAction::SyncNow));

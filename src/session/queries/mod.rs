@@ -10,6 +10,5 @@ pub(super) mod pages;
 pub(super) mod quiz;
 pub(super) mod request_start;
 pub(crate) mod scenes;
-pub mod surprises;
 mod term_rise;
 pub mod why;

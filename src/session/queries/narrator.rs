@@ -5,8 +5,8 @@ use crate::raft::node::Rules;
 use crate::session::course::lecture::{Chapter, chapters};
 use crate::session::parts::history::ObservedHistory;
 use crate::session::parts::player::{PlaybackLimit, Player};
+use crate::session::parts::story::Story;
 use crate::session::parts::story::auto_narration::SavedRun;
-use crate::session::parts::story::{Story, StoryExit};
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -218,12 +218,6 @@ impl<'a> Narrator<'a> {
     /// Whether a play has run to its end, and the user has done nothing since.
     pub(crate) fn has_finished_play(self) -> bool {
         self.is_in_play() && self.next_statement().is_none() && !self.is_saved_run()
-    }
-
-    /// Where the current path leaves the story; `None` unless the user has acted since.
-    pub(super) fn exit(self) -> Option<&'a StoryExit> {
-        let exit = self.story.exit()?;
-        (exit.moment == self.fork_moment() && self.has_diverged()).then_some(exit)
     }
 
     /// The play of a run that began with the user's own logs, or with an edited moment.

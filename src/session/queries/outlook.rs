@@ -4,8 +4,8 @@
 //! new actions only at their end.
 //!
 //! A play can use unrealistic settings: no election timers, no no-op for new leaders, or messages lost on purpose.
-//! Before the user's first action, ordinary statements undo these settings. This *wakes* the servers, which then run on
-//! their own. [`super::surprises`] explains the consequences to the user.
+//! Before the user's first action, ordinary statements undo these settings. These are the *takeover*
+//! actions, after which the servers run on their own.
 
 use super::attempt::Attempt;
 use super::look_ahead::OFFER_STEPS_MAX;
@@ -213,13 +213,13 @@ impl<'a> Outlook<'a> {
         messages.count_steps(self.trial_copy(), self.chaos.cloned())
     }
 
-    /// Copies the current run for trying out an action. Wakes the copy's servers if a real action would wake them.
+    /// Copies the current run for trying out an action. Performs the takeover if a real action would.
     pub(in crate::session) fn trial_copy(self) -> Run {
         let mut copy = self.history.current_run().clone();
         let actions = if follow::is_replay(self.history.view()) {
             self.servers.takeover_actions()
         } else {
-            self.actions_to_wake_servers()
+            self.takeover_from_play()
         };
         for action in actions {
             copy.execute(&Instruction::act(action), &mut EventBuffer::default())
@@ -229,7 +229,7 @@ impl<'a> Outlook<'a> {
     }
 
     /// The actions that make the servers act on their own when the story is left.
-    pub(in crate::session) fn actions_to_wake_servers(self) -> Vec<Action> {
+    pub(in crate::session) fn takeover_from_play(self) -> Vec<Action> {
         if !self.would_leave_story() {
             return Vec::new();
         }

@@ -361,7 +361,8 @@ pub(super) fn instructions_since(
     let here = history.here();
     let first_record = history.tree().path(here.branch, steps, here.steps).next();
     let first_tick = first_record.map_or(Tick(0), |record| record.from.tick);
-    let path = history.spell_path_of_play(steps, with_notes, simulation.narrator().statements())?;
+    let path =
+        history.instructions_with_play(steps, with_notes, simulation.narrator().statements())?;
     Ok(folded(first_tick, path, keep_last))
 }
 

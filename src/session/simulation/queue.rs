@@ -1,4 +1,4 @@
-//! Parses statements and queues them. A user's action first wakes the servers, if it leaves a play or a replay.
+//! Parses statements and queues them. If a user's action leaves a play or a replay, the takeover actions come first.
 
 use super::Simulation;
 use crate::session::parts::player::QueuedStatement;
@@ -100,14 +100,14 @@ impl Simulation {
     }
 
     /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
-    /// to wake the servers. The user's action must be undone together with those.
+    /// for a takeover. The user's action must be undone together with those.
     pub(super) fn prepare_user_action(&mut self) -> bool {
         let has_taken_over = self.take_over_from_processes();
         let has_left_story = self.leave_story();
         has_taken_over || has_left_story
     }
 
-    /// Wakes the servers if the user's next action leaves the story, and returns whether that took any actions. If an
+    /// Performs the takeover if the user's next action leaves the play, and returns whether that took any actions. If an
     /// exercise's task comes next in the play, starts that task instead.
     fn leave_story(&mut self) -> bool {
         if let Some(goal) = self.narrator().goal_ahead() {
@@ -116,11 +116,9 @@ impl Simulation {
         if !self.outlook().would_leave_story() {
             return false;
         }
-        let actions = self.outlook().actions_to_wake_servers();
+        let actions = self.outlook().takeover_from_play();
         let has_actions = !actions.is_empty();
-        self.story
-            .set_exit(self.narrator().fork_moment(), Some(self.history.current_run().clone()));
-        self.player.queue_waking(actions);
+        self.player.queue_takeover(actions);
         self.run_until_idle();
         has_actions
     }

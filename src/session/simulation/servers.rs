@@ -56,7 +56,7 @@ impl Simulation {
         if self.player.is_running() || !follow::is_replay(self.view()) {
             return false;
         }
-        self.player.queue_waking(self.servers().takeover_actions());
+        self.player.queue_takeover(self.servers().takeover_actions());
         if let Some(following) = &mut self.following {
             following.take_over(&self.history);
         }

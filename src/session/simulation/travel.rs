@@ -181,7 +181,6 @@ impl Simulation {
         self.go_to(mark.moment())?;
         self.go_to_path(mark.steps, self.outlook().path_end_after(mark))?;
         self.story.return_to_position(mark.play_position, &self.history);
-        self.recompute_story_exit();
         Ok(())
     }
 
@@ -215,16 +214,6 @@ impl Simulation {
         if !self.outlook().is_in_task_with_solution() {
             self.story.follow(&self.history);
         }
-        self.recompute_story_exit();
         self.record_goal_if_reached();
-    }
-
-    /// Recomputes, after time travel, the cluster at the moment when the story was left.
-    pub(super) fn recompute_story_exit(&mut self) {
-        let fork = self.narrator().fork_moment();
-        let is_known = self.story.exit().is_some_and(|exit| exit.moment == fork);
-        if !is_known && self.narrator().has_texts() && self.narrator().has_diverged() {
-            self.story.set_exit(fork, self.history.run_at(fork).ok());
-        }
     }
 }

@@ -4,7 +4,6 @@ use super::Simulation;
 use crate::raft::ids::NodeId;
 use crate::session::parts::finding::SearchResult;
 use crate::session::parts::player::{PlaybackLimit, QueuedStatement};
-use crate::session::parts::story::election_analysis::ElectionAnalysis;
 use crate::sim::check::Violation;
 use crate::sim::cluster::{NoEffect, PlanStatus};
 use crate::sim::history::Remark;
@@ -253,18 +252,9 @@ impl Simulation {
 
     /// Runs one step of the current instruction. With `is_hidden_setup`, its events stay out of the feed.
     fn step(&mut self, is_hidden_setup: bool) -> Result<PlanStatus, Failure> {
-        let is_new_step = !self.history.has_future();
         let status = self.history.step(is_hidden_setup);
         let events = self.history.step_events();
         self.player.observe(events);
-        if is_new_step
-            && !is_hidden_setup
-            && self.story.exit().is_some()
-            && let Some(win) = ElectionAnalysis::win_in(events)
-            && self.narrator().has_diverged()
-        {
-            self.story.set_election_analysis(ElectionAnalysis::of(win, &self.history));
-        }
         if let Some(interruption) = self.player.interruption() {
             self.history.attribute_to_chaos(interruption.previous_event);
             if let Some(chaos) = &mut self.chaos {

@@ -21,12 +21,12 @@ pub mod events;
 #[doc(hidden)]
 pub mod history;
 #[doc(hidden)]
+pub mod instructions;
+#[doc(hidden)]
 pub mod keyframes;
 #[doc(hidden)]
 pub mod memory;
 mod queries;
-#[doc(hidden)]
-pub mod spelling;
 pub(crate) mod steps;
 #[doc(hidden)]
 pub mod travel;
@@ -38,7 +38,7 @@ mod waypoint;
 pub use compare::Difference;
 pub(crate) use history::ReturnMark;
 pub use history::{History, Remark};
-pub use spelling::PathInstruction;
+pub use instructions::PathInstruction;
 pub use travel::{Stop, TravelError};
 pub use tree::{BranchId, Moment, PathRecord, RunSummary, Tree};
 pub(crate) use waypoint::Waypoint;

@@ -152,7 +152,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("quit")
     .not_in_browser()
     .leaves()
-    .within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+    .within(&[Mode::Panes, Mode::List, Mode::Of(Pane::RolePlay)])
     .footer(11),
     presenter::keys::TOGGLE,
     display::keys::ZOOM,

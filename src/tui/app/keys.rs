@@ -163,7 +163,7 @@ impl App {
     pub(crate) fn run_binding(&mut self, (binding, handler): ResolvedKey) {
         let keeps_walk = matches!(
             binding.kind,
-            KeyKind::KeepsWalk | KeyKind::OnlyFinishesWay | KeyKind::ChangesNothing
+            KeyKind::KeepsWalk | KeyKind::OnlyFinishesAnimation | KeyKind::ChangesNothing
         );
         if !keeps_walk {
             causes::end_walk(self);

@@ -12,7 +12,6 @@ use crate::tui::features::actions::no_leader;
 use crate::tui::features::stepping::message_report;
 use crate::tui::features::what_if::answers;
 use crate::tui::features::{alarm, chaos, find, lesson, reload, role_play, saving, selection};
-use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::App;
 use crate::tui::view_model::{KeyRefusal, KeyResult};
 
@@ -237,10 +236,7 @@ impl App {
         match outcome {
             StatementOutcome::Done => {
                 // The action that the report describes may still be in the queue.
-                let is_due =
-                    self.ui.stepping.has_message_report() && !self.simulation.has_requested_work();
-                // In an election, the advice on the next move matters more. The Now pane shows the effect anyway.
-                if is_due && advice(&self.view()).is_none() {
+                if self.ui.stepping.has_message_report() && !self.simulation.has_requested_work() {
                     message_report::show(self);
                 }
                 no_leader::say_no_leader(self);

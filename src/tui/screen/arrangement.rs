@@ -147,7 +147,7 @@ impl View<'_> {
         let is_in_play = self.simulation.narrator().has_pages();
         match self.ui.top_pane() {
             Some(Pane::Invariants | Pane::Rules) => ReadingKind::LongList,
-            Some(Pane::Text | Pane::Alarm | Pane::Be) if is_in_play => ReadingKind::Page,
+            Some(Pane::Text | Pane::Alarm | Pane::RolePlay) if is_in_play => ReadingKind::Page,
             None if is_in_play && self.playing_as.is_some() => ReadingKind::Page,
             _ => ReadingKind::Other,
         }

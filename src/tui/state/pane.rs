@@ -28,7 +28,7 @@ pub enum Pane {
     /// The play's current text.
     Text,
     /// The questions of a role play.
-    Be,
+    RolePlay,
     /// The answers about the logs that the user has entered.
     Answers,
     Alarm,

@@ -92,7 +92,7 @@ impl Ui {
         } else if self.alarm.is_open() {
             Some(Pane::Alarm)
         } else if self.role_play.pauses_run() {
-            Some(Pane::Be)
+            Some(Pane::RolePlay)
         } else if self.what_if.are_answers_open() {
             Some(Pane::Answers)
         } else if self.lesson.page().is_some() && !self.lesson.is_closed() {

@@ -47,6 +47,8 @@ pub(crate) struct Disclosure {
     pub(crate) heartbeat_labels: bool,
     /// The open play has its own pages, which explain what happens and get more room.
     pub(crate) has_own_pages: bool,
+    /// A sentence on a consistency check that Now does not report. A play's pages explain their own.
+    pub(crate) unreported_checks: bool,
     /// The presenter view's line of keys that lead to a log repair.
     pub(crate) repair_keys: bool,
     /// The mark on the selected server.
@@ -99,6 +101,7 @@ impl Disclosure {
             heartbeat_labels: !sees_all
                 || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
             has_own_pages: has_texts,
+            unreported_checks: !has_texts,
             repair_keys: !has_texts
                 && ui.display.medium().has_keys()
                 && !simulation.narrator().is_in_saved_run(),

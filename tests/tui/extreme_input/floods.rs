@@ -144,7 +144,7 @@ fn in_mode(mode: Mode) -> TestWindow {
         Mode::List => "t w",
         Mode::Of(Pane::Alarm) => ": partition s1 s2 | s3 s4; elect s1; flush Enter",
         Mode::Answered => ": be s3 Enter",
-        Mode::Of(Pane::Be) => ": be s3 Enter : elect s1 Enter s",
+        Mode::Of(Pane::RolePlay) => ": be s3 Enter : elect s1 Enter s",
         Mode::Of(Pane::Answers) => "I11/1/1 Enter",
         Mode::Of(pane) => {
             OVERLAYS.iter().find(|(it, _)| *it == pane).expect("the pane is in `OVERLAYS`").1

@@ -104,23 +104,6 @@ fn m_toggles_mouse_capture() {
     assert_eq!(window.press(key), LoopRequest::Mouse(true));
 }
 
-#[test]
-fn a_click_on_a_key_in_the_advice_presses_it() {
-    let mut window = after(5, "elect s1; elect s2");
-    let footer = window.shown().lines().last().expect("there is a footer").to_owned();
-    assert!(footer.contains("will hear") && footer.contains("then"), "{footer}");
-    let before = window.view().trace_hash();
-    window.click_on("will hear");
-    assert_eq!(window.view().trace_hash(), before);
-    let mut stepped = TestWindow { app: window.app.clone(), size: window.size };
-    assert_eq!(
-        stepped.keys("e").shown(),
-        TestWindow { app: window.app.clone(), size: window.size }.click_on("e step").shown()
-    );
-    window.click_on("then t");
-    assert_ne!(window.view().trace_hash(), before, "{}", window.shown());
-}
-
 /// Checks that no click on these cells has an effect.
 #[track_caller]
 fn assert_covers(

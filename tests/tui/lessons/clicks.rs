@@ -163,7 +163,7 @@ fn two_clicks_on_a_row_submit_the_answer_that_is_shown_there_and_every_answer_ca
     for case in cases(short_or_long(8, 1), short_or_long(2, 5)) {
         let mut question = copy(&case.question);
         let column = question.layout().reading_area.expect("there is a text").x + 8;
-        let pane = if is_asked_as_server(&question) { Pane::Be } else { Pane::Text };
+        let pane = if is_asked_as_server(&question) { Pane::RolePlay } else { Pane::Text };
         let mut reached = BTreeSet::new();
         // The answer whose last visible line was right above `Down more`.
         let mut continued = None;

@@ -1,15 +1,14 @@
-//! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
+//! Detours from a lesson: once the user acts, the servers run on their own, and the page says what they do.
 
 use crate::support::lectures::lectures;
 use crate::support::look::without_marks;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
-use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterView, NodeView};
-use granary::ids::{Index, NodeId};
+use granary::ids::NodeId;
 use granary::node::Role;
-use granary::session::{LESSONS, Page, RequestRecord};
+use granary::session::{LESSONS, Page};
 use granary::tui::features::role_play;
 use granary::tui::state::Pane;
 
@@ -52,24 +51,8 @@ fn is_led(view: ClusterView<'_>) -> bool {
     })
 }
 
-/// The number of writes that were pending in `before` and are now committed without their clients knowing.
-fn unanswered_commits(window: &TestWindow, before: &[RequestRecord]) -> usize {
-    let simulation = &window.app.simulation;
-    let facts = simulation.facts();
-    let is_it = |record: &&RequestRecord| {
-        let was_open = before.iter().any(|old| old.id == record.id && old.outcome.is_none());
-        let is_unknown = matches!(record.outcome, Some((Outcome::Unknown(_), _)));
-        let is_done = record.entry.is_some_and(|at| {
-            facts.committed_entry(at.index).is_some_and(|entry| entry.term == at.term)
-        });
-        was_open && is_unknown && is_done
-    };
-    simulation.requests().iter().filter(is_it).count()
-}
-
 /// Crashes the leader and checks the window's commentary against the facts. Returns the mismatches, if any.
 fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
-    let requests: Vec<_> = window.app.simulation.requests().iter().cloned().collect();
     window.line("crash leader");
     pass(window, WATCHED);
     let said = without_marks(&window.reading_column());
@@ -82,16 +65,15 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let most =
         view.nodes().map(|node| reachable_voters(view, node)).max().expect("there are servers");
     let can_lead = most >= majority;
-    let told = format!("No leader is possible: {most} of {}", view.members().voters.len());
-    demand(says(&told) == (!can_lead && view.leader().is_none()), "whether a leader is possible");
-    demand(says("still leads term") == (!can_lead && view.leader().is_some()), "a stale leader");
-    let tells = says("client was never told") || says("had already left");
-    let is_unheard = can_lead && !says("was violated") && unanswered_commits(window, &requests) > 0;
-    demand(tells == is_unheard, "a write whose client knows nothing");
-    let says_why =
-        !can_lead || says("All timers take") || says("Messages take") || says("disk is stopped");
+    demand(!says("Without a majority") || !can_lead, "whether a leader is possible");
+    let is_plain = window.app.simulation.violations().is_empty()
+        && view.rules().all_hold()
+        && !view.has_changed_members();
+    demand(!is_plain || said.matches(". ").count() > 2, "nothing on the cluster");
+    let causes = ["does not sync", "fixed election timeout", "round trip", "little time"];
+    let says_why = !can_lead || causes.into_iter().any(says);
     pass(window, if says_why { 0 } else { PATIENCE });
-    demand(is_led(window.view()) != says_why, "whether there is a leader in the end");
+    demand(says_why || is_led(window.view()), "whether there is a leader in the end");
     (!wrong.is_empty()).then(|| format!("{}: {said}", wrong.join(", ")))
 }
 
@@ -105,7 +87,7 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
             guard.count();
             window.keys("PgDn");
             window.press_until("PgDn", |it| {
-                !matches!(it.app.ui.top_pane(), Some(Pane::Alarm | Pane::Be))
+                !matches!(it.app.ui.top_pane(), Some(Pane::Alarm | Pane::RolePlay))
             });
             // Role play would interrupt with questions.
             // The second call dismisses the summary.
@@ -145,16 +127,6 @@ fn lecture_at(words: &str) -> TestWindow {
 }
 
 #[test]
-fn a_new_leader_gets_no_credit_for_what_the_old_one_committed() {
-    let mut window = lecture_at("Now all logs are the same");
-    window.keys("s s s s s s");
-    let commit = window.view().nodes().map(|node| node.commit_index().0).max();
-    assert_eq!(commit, Some(2), "s1 commits both commands itself");
-    assert_eq!(crash_the_leader(&mut window), None);
-    window.misses("no-op is from its own term");
-}
-
-#[test]
 fn servers_act_on_their_own_in_a_detour_from_an_earlier_tick() {
     let mut window = lecture_at("s3 sends heartbeats");
     window.keys("b").sees("You went back in time. Press n to return");
@@ -174,49 +146,20 @@ fn the_settings_changed_for_a_detour_produce_no_events() {
 }
 
 #[test]
-fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
-    let mut told = 0;
-    for name in ["lessons/figure-8", "lessons/figure-7"] {
-        let mut window = TestWindow::shipped(name);
-        let mut guard = LoopGuard::new("the end of the play");
-        while window.app.simulation.narrator().next_statement().is_some() {
-            guard.count();
-            window.keys("PgDn");
-            let page = window.app.simulation.page();
-            if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {
-                continue;
-            }
-            window.line("crash leader");
-            pass(&mut window, WATCHED);
-            let said = without_marks(&window.reading_column());
-            if let Some((_, after)) = said.split_once("'s timer ran out ") {
-                told += 1;
-                let of_which = after.split("before s").nth(1).and_then(|rest| rest.chars().next());
-                if let (Some(other), Some((_, fate))) = (of_which, after.split_once("entry ")) {
-                    check_the_other_way(&mut window, other, fate);
-                }
-            }
-            window.keys("PgDn");
-        }
-    }
-    assert!(told > 3, "it was said {told} times");
-}
-
-/// Goes back to before the election, lets the other server campaign first, and checks that the entry's fate changes.
-fn check_the_other_way(window: &mut TestWindow, other: char, fate: &str) {
-    let index = Index(fate.split(' ').next().and_then(|index| index.parse().ok()).expect(fate));
-    let has = |window: &TestWindow| {
-        let leader = window.view().leader().and_then(|leader| window.view().node(leader));
-        leader.and_then(|leader| leader.log().term_at(index))
-    };
-    let (before, winner) = (has(window), window.leader());
-    let won = window
-        .app
-        .simulation
-        .feed()
-        .newest_first()
-        .find(|event| event.node == Some(winner) && event.fact.word() == "campaign");
-    let tick = won.expect("it asked for votes").tick;
-    window.line(&format!("back {}", tick.0 - 1)).line(&format!("elect s{other}; settle"));
-    assert_ne!(has(window), before, "entry {fate}: {}", window.shown());
+fn a_detour_says_why_nothing_is_committed_and_what_a_no_op_is() {
+    let mut window = lecture_at("Now all logs are the same");
+    window.line("crash leader").misses("A no-op is");
+    pass(&mut window, WATCHED);
+    assert!(
+        without_marks(&window.reading_column()).contains("A no-op is an empty entry"),
+        "{}",
+        window.shown()
+    );
+    window.line("crash all");
+    assert!(
+        without_marks(&window.reading_column())
+            .contains("All servers are down. Without a majority"),
+        "{}",
+        window.shown()
+    );
 }

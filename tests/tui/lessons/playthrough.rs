@@ -74,7 +74,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         };
         window.keys(&key);
         window.press_until("PgDn", |it| {
-            !it.app.ui.alarm.is_open() && it.app.ui.top_pane() != Some(Pane::Be)
+            !it.app.ui.alarm.is_open() && it.app.ui.top_pane() != Some(Pane::RolePlay)
         });
         let is_failed = window.status_line().starts_with("expect");
         assert!(!is_failed, "{}: {}", play.name, window.status_line());

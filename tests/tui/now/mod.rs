@@ -424,8 +424,6 @@ fn a_hint_names_a_digit_only_if_the_key_would_reach_another_server() {
     window.keys("4").click_on("[c] write to s3").keys("Enter").sees("x=6 at s3");
     // A running clock may bring a new leader while the user types.
     after(5, "elect s1; settle; split 12|345").keys("4 space").sees("[1 then c] write to s1");
-    let mut window = TestWindow::of(5).sized(100, 30);
-    window.keys("1 t 3 t 5 t").sees("press 2 then < then 3").keys("2").sees("press < then 3");
 }
 
 #[test]

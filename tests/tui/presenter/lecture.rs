@@ -155,7 +155,7 @@ fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
         window.app.pass_ticks(1);
         window.finish_work();
     }
-    window.sees("x=3 is lost: a different entry 3 is");
+    window.sees("A repair will delete s3's #3.");
     window.misses("disk").keys("PgDn").sees("A client writes x=3");
 }
 
@@ -239,7 +239,7 @@ fn a_detour_explains_that_the_lecture_omits_no_ops() {
         go_to(text, &mut window);
         window.keys("x").pass_ticks(60);
         let read = without_marks(&window.keys("V").reading_column());
-        assert!(read.contains("The story leaves it out."), "{}", window.shown());
+        assert!(read.contains("The play begins without them."), "{}", window.shown());
     }
 }
 
@@ -250,7 +250,10 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     presenter::present_lecture(&mut window.app);
     go_to("and yet s1", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass_ticks(60);
-    window.assert_status(5, "LEADER 6").sees("x=2 is lost").sees_remark(2, "deleted");
+    window
+        .assert_status(5, "LEADER 6")
+        .sees("s2 and s3 deleted x=2 (#2).")
+        .sees_remark(2, "deleted");
     assert_eq!(window.entries_of(2)[1].text, "x=3", "{}", window.shown());
 }
 
@@ -263,12 +266,17 @@ fn a_candidate_counts_its_own_vote_only_once_it_is_on_disk() {
 }
 
 #[test]
-fn every_write_that_a_crash_loses_is_named() {
+fn a_detour_says_once_which_entries_a_crash_loses() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
     go_to("Nothing. s3 can append", &mut window);
     window.keys("x").pass_ticks(60);
-    window.sees("x=4, y=4 and z=4 are lost");
+    assert_eq!(
+        window.shown().matches("repair will delete s2's #4-6.").count(),
+        1,
+        "{}",
+        window.shown()
+    );
 }
 
 #[test]
@@ -279,13 +287,13 @@ fn the_audience_sees_the_title_and_the_chapter() {
 }
 
 #[test]
-fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs() {
+fn the_lecture_explains_a_crash_of_the_leader_and_shows_that_the_clock_runs() {
     let mut window = TestWindow::shipped("lecture");
     presenter::present_lecture(&mut window.app);
     window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
     window.keys("x").pass_ticks(2);
     assert!(shows_clock(&window.shown(), ClockState::Running), "{}", window.shown());
-    window.sees("s3 crashed before entry 3 was on its");
+    window.sees("There is no leader");
 }
 
 /// An alarm would cover the page, and the second lecture violates invariants on purpose.

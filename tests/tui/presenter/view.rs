@@ -164,12 +164,6 @@ fn an_election_shows_the_term_and_the_last_entry_of_every_server() {
 }
 
 #[test]
-fn the_presenter_view_does_not_coach() {
-    let mut window = after(5, "tick");
-    window.keys("V 1 t 4 t").misses("For a split vote").keys("V").sees("For a split vote");
-}
-
-#[test]
 fn a_message_can_be_chosen_from_a_list_and_dropped() {
     for (servers, (width, height)) in cases() {
         let mut window = after(servers, "elect s2; settle; submit Pear=Ripe").sized(width, height);

@@ -201,7 +201,7 @@ fn a_task_does_not_tell_a_server_what_it_cannot_know() {
         .misses("does not lead");
     window.keys("t A PgDn").line("flush");
     let mut guard = LoopGuard::new("the last question");
-    while window.app.ui.top_pane() == Some(Pane::Be) {
+    while window.app.ui.top_pane() == Some(Pane::RolePlay) {
         guard.count();
         window.sees("A-").keys("A PgDn");
     }

@@ -61,13 +61,6 @@ fn an_election_without_timers_may_come_from_chaos_or_the_recorded_future() {
 }
 
 #[test]
-fn the_footer_predicts_no_vote_just_before_chaos_acts() {
-    let mut window = after(5, "set election off");
-    window.line("chaos").keys("space ssssssss 1 t 2 t").misses("will hear").misses("split vote");
-    window.keys("s").sees("chaos made");
-}
-
-#[test]
 fn no_reply_is_promised_before_a_recorded_crash() {
     let mut window = after(2, "set sync 3; elect s1; tick 4");
     let bound = "and cannot reply before that write finishes, which is due at tick 7";

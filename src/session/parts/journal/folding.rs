@@ -8,7 +8,7 @@ use crate::raft::ids::Tick;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NodeAction, NodeSelector};
 use crate::sim::cluster::plan::QUIET_TICKS_MAX;
-use crate::sim::history::spelling::PathInstruction;
+use crate::sim::history::instructions::PathInstruction;
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::statement::{COUNT_MAX, Instruction};
 

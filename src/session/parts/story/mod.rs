@@ -8,7 +8,6 @@
 //! conditional: they run only with a rule off, or only with all rules on.
 
 pub(crate) mod auto_narration;
-pub(in crate::session) mod election_analysis;
 pub(crate) mod file;
 
 use crate::raft::node::Rules;
@@ -19,10 +18,8 @@ use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::event::EventId;
 use crate::sim::exam::Answers;
 use crate::sim::history::{History, Moment};
-use crate::sim::play::Run;
 use crate::sim::play::statement::{Instruction, Play, Question, Statement};
 use auto_narration::AutoNarration;
-use election_analysis::ElectionAnalysis;
 use file::PlayFile;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -46,19 +43,8 @@ pub(in crate::session) struct Story {
     mark_indexes: Arc<BTreeMap<Arc<str>, Vec<usize>>>,
     /// The last event before the most recent playback began.
     playback_start: EventId,
-    /// Where the user left the story, if they have.
-    exit: Option<StoryExit>,
     /// The narration, if this is a saved run without texts of its own.
     narration: Option<AutoNarration>,
-}
-
-/// The cluster at the moment when the user left the story.
-#[derive(Clone, Debug)]
-pub(in crate::session) struct StoryExit {
-    pub moment: Moment,
-    pub run: Box<Run>,
-    /// The analysis of the latest election since then.
-    pub election: Option<ElectionAnalysis>,
 }
 
 impl Default for Story {
@@ -73,7 +59,6 @@ impl Default for Story {
             text_indexes: Arc::default(),
             mark_indexes: Arc::default(),
             playback_start: EventId::default(),
-            exit: None,
             narration: None,
         }
     }
@@ -117,15 +102,6 @@ impl Story {
 
     pub fn set_file(&mut self, file: PlayFile) {
         self.file = Some(file);
-    }
-
-    pub fn exit(&self) -> Option<&StoryExit> {
-        self.exit.as_ref()
-    }
-
-    /// Records where the story was left. `run` is the run there, if that is known.
-    pub fn set_exit(&mut self, moment: Moment, run: Option<Run>) {
-        self.exit = run.map(|run| StoryExit { moment, run: Box::new(run), election: None });
     }
 
     /// The user's own `note` for the current moment, if there is one.
@@ -307,13 +283,6 @@ impl Story {
 
     pub fn is_question_or_task(&self, index: usize) -> bool {
         matches!(self.statements()[index].what, Instruction::Ask(_) | Instruction::Goal(..))
-    }
-
-    /// Keeps the analysis of an election that was won after the story was left.
-    pub fn set_election_analysis(&mut self, analysis: ElectionAnalysis) {
-        if let Some(exit) = &mut self.exit {
-            exit.election = Some(analysis);
-        }
     }
 
     /// The indexes of all texts, including conditional ones.

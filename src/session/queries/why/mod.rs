@@ -143,7 +143,7 @@ impl<'a> Explainer<'a> {
                 .or_else(|| writes.fate_of_conflict(node, index)),
             WhyQuestion::NotAnswered(request) => writes.fate_of_request(&facts, request),
             WhyQuestion::Nothing | WhyQuestion::Waits(_)
-                if !self.outlook.actions_to_wake_servers().is_empty() =>
+                if !self.outlook.takeover_from_play().is_empty() =>
             {
                 Some(PLAY_SETTINGS_CAVEAT.to_owned())
             }

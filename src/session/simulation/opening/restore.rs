@@ -250,7 +250,6 @@ impl SessionReplay {
         let ends = self.started_over_at.iter().filter_map(|end| self.numbers.moment(*end));
         simulation.history.put_started_over_at(ends.collect());
         simulation.story.set_position(here.position);
-        simulation.recompute_story_exit();
         if self.claims_impossible {
             simulation.restore_claim().map_err(OpenError::Lost)?;
         }

@@ -1,98 +1,20 @@
-//! Analyses an election with several candidates: whether the vote is split, and which delivery would split it.
-//!
-//! The advice is tried on a fork of the cluster, so it allows for delays, losses and the voters' logs.
+//! Analyses an election: whether its vote is split, and when the next one starts.
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, HardState, LogPosition};
 use crate::raft::node::rules::elections::is_up_to_date;
 use crate::raft::node::{Event, RaftNode, Role, RuleName, Tally};
 use crate::raft::transport::{Envelope, Message, MessageKind};
-use crate::sim::cluster::action::{
-    Link, MessageAction, MessageChoice, MessageFilter, NodeAction, NodeSelector, Pick,
-};
+use crate::sim::cluster::action::{Link, MessageAction, MessageChoice, MessageFilter, Pick};
 use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::{Action, ClusterView, EventBuffer, NodeView};
 
-/// How far a forecast looks ahead, in ticks, besides the latency of a round trip.
-const FORECAST_TICKS_MAX: u64 = 20;
-/// With more messages in flight than this, no advice is computed, because that would slow down drawing.
-const FLIGHTS_MAX: usize = 200;
 /// The most server ticks and deliveries that [`next_timeouts`] simulates. Drawing calls it for each frame.
 const TIMEOUT_WORK_MAX: u64 = 500;
-
-/// What the user can do about an election in which a voter has yet to choose.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Advice {
-    pub(crate) voter: NodeId,
-    /// The candidate that the voter will hear first if the user only lets time pass.
-    pub(crate) first_candidate: NodeId,
-    pub(crate) choice: Choice,
-}
-
-/// What the user can change about a voter's vote, and whether that splits the election.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Choice {
-    /// The vote will be split without any intervention.
-    Wait,
-    /// The voter could hear `rival` first, which is the first of `steps` such deliveries that split the vote.
-    Split { rival: NodeId, steps: usize },
-    /// The voter could hear `rival` first, but a split vote needs one more candidate, such as `new_candidate`.
-    /// `steps` counts the start of its election, and the deliveries after that.
-    AddCandidate { rival: NodeId, new_candidate: NodeId, steps: usize },
-    /// The voter could hear `rival` first, but that leads to no split vote.
-    Prefer { rival: NodeId },
-}
 
 pub(crate) fn deliver_oldest(from: NodeId, to: NodeId) -> Action {
     let filter = MessageFilter { link: Link { from: Some(from), to: Some(to) }, kind: None };
     Action::Message(MessageChoice::On(filter), Pick::First, MessageAction::Deliver)
-}
-
-/// Advice on an election. `None` unless a voter can still be made to hear one of several candidates
-/// first, or is about to split the vote.
-pub(crate) fn advice(election: Election<'_>) -> Option<Advice> {
-    let view = election.view;
-    if !election.is_contested() || view.flight_count() > FLIGHTS_MAX {
-        return None;
-    }
-    let forecast = Forecast::run(view, election.term);
-    if forecast.is_split {
-        let Ballot { voter, candidate } = *forecast.ballots.first()?;
-        return Some(Advice { voter, first_candidate: candidate, choice: Choice::Wait });
-    }
-    let (Ballot { voter, candidate: first_candidate }, rival) = forecast.vote_to_redirect(view)?;
-    let redirected = fork_after(view, &deliver_oldest(rival, voter))?;
-    if let Some(deliveries) = deliveries_to_split(redirected, election.term) {
-        let choice = Choice::Split { rival, steps: 1 + deliveries };
-        return Some(Advice { voter, first_candidate, choice });
-    }
-    let is_follower =
-        |id: &NodeId| view.node(*id).is_some_and(|node| node.role() == Some(Role::Follower));
-    let add_candidate = |new_candidate: NodeId| {
-        let elect = Action::Node(NodeSelector::These(vec![new_candidate]), NodeAction::Elect);
-        let deliveries = deliveries_to_split(fork_after(view, &elect)?, election.term)?;
-        Some(Choice::AddCandidate { rival, new_candidate, steps: 1 + deliveries })
-    };
-    // Of the followers that have yet to vote, only the one with the highest id is tried as another candidate.
-    let highest_follower =
-        forecast.ballots.iter().map(|ballot| ballot.voter).filter(is_follower).max();
-    let choice = highest_follower.and_then(add_candidate).unwrap_or(Choice::Prefer { rival });
-    Some(Advice { voter, first_candidate, choice })
-}
-
-/// The voters whose votes are in flight to a candidate. Empty if the candidate has no rivals, or if the vote is split.
-pub(crate) fn votes_in_flight(election: Election<'_>, candidate: NodeView<'_>) -> NodeSet {
-    if !election.is_contested() {
-        return NodeSet::EMPTY;
-    }
-    let mut voters = NodeSet::EMPTY;
-    for flight in election.view.messages_in_flight().filter(|flight| flight.is_deliverable()) {
-        let Envelope { from, to, term, ref message, .. } = flight.envelope;
-        if to == candidate.id() && term == candidate.hard_state().term && grants_vote(message) {
-            voters.insert(from);
-        }
-    }
-    voters.difference(candidate.votes())
 }
 
 pub(crate) fn grants_vote(message: &Message) -> bool {
@@ -106,23 +28,6 @@ pub(in crate::sim::explain) fn is_about_to_ask(candidate: NodeView<'_>) -> bool 
 /// The voters that a candidate will still ask, because they have not answered.
 pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
     candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
-}
-
-/// Gives the front runner's voters to its rivals, one after another, and counts those deliveries until the vote of `term`
-/// will be split. `None` if it never is.
-fn deliveries_to_split(mut cluster: Cluster, term: Term) -> Option<usize> {
-    let mut deliveries = 0;
-    // The loop ends, because one more voter has voted after each iteration.
-    loop {
-        let view = cluster.view();
-        let forecast = Forecast::run(view, term);
-        if forecast.is_split {
-            return Some(deliveries);
-        }
-        let (ballot, rival) = forecast.vote_to_redirect(view)?;
-        cluster = fork_after(view, &deliver_oldest(rival, ballot.voter))?;
-        deliveries += 1;
-    }
 }
 
 /// The ticks until the next election starts if only time passes, and the servers that start one in that tick.
@@ -142,13 +47,6 @@ pub(crate) fn next_timeouts(view: ClusterView<'_>, ticks_max: u64) -> Option<(u6
         }
     }
     None
-}
-
-/// A fork of the cluster after an action; `None` if the action is impossible.
-fn fork_after(view: ClusterView<'_>, action: &Action) -> Option<Cluster> {
-    let mut cluster = view.fork();
-    cluster.act(action, &mut EventBuffer::default()).ok()?;
-    Some(cluster)
 }
 
 /// An empty tally of a server's own voters.
@@ -206,10 +104,6 @@ impl<'a> Election<'a> {
         };
         let undecided = voters_to_ask_again(candidate).difference(self.voted_on_disk());
         undecided.iter().filter(is_out_of_reach).collect()
-    }
-
-    fn is_contested(self) -> bool {
-        self.candidates().count() > 1 && !self.is_split()
     }
 
     fn candidates(self) -> impl Iterator<Item = NodeView<'a>> {
@@ -302,95 +196,4 @@ impl<'a> Election<'a> {
         !self.view.nodes().any(may_send_conflict)
             && !self.view.messages_in_flight().any(|flight| has_conflict(&flight.envelope))
     }
-}
-
-/// A predicted vote: `voter` will vote for `candidate`, whose request reaches it first.
-#[derive(Clone, Copy)]
-struct Ballot {
-    voter: NodeId,
-    candidate: NodeId,
-}
-
-/// The predicted course of an election if the user does not intervene.
-struct Forecast {
-    term: Term,
-    /// The votes that are still to be given, in their order.
-    ballots: Vec<Ballot>,
-    is_split: bool,
-    /// The cluster once the election is decided, or at the end of the forecast.
-    outcome: Cluster,
-}
-
-impl Forecast {
-    fn run(view: ClusterView<'_>, term: Term) -> Self {
-        let mut outcome = view.fork();
-        let mut buffer = EventBuffer::default();
-        for _ in 0..FORECAST_TICKS_MAX + view.network().round_trip_latency_max() {
-            if is_decided(outcome.view(), term, &buffer.events) {
-                break;
-            }
-            let result = outcome.act(&Action::Tick(1), &mut buffer);
-            if result.is_err() {
-                break;
-            }
-        }
-        let mut asked_voters = NodeSet::EMPTY;
-        let mut ballots = Vec::new();
-        for event in &buffer.events {
-            let Fact::Delivered { from, kind: MessageKind::Vote, .. } = event.fact else {
-                continue;
-            };
-            let Some(voter) = event.node else {
-                continue;
-            };
-            let is_first_request = asked_voters.insert(voter);
-            let has_voted_for_sender = |view| voters_for(view, from, term).contains(voter);
-            if is_first_request
-                && !has_voted_for_sender(view)
-                && has_voted_for_sender(outcome.view())
-            {
-                ballots.push(Ballot { voter, candidate: from });
-            }
-        }
-        Self { term, ballots, is_split: is_split(outcome.view(), term, &buffer.events), outcome }
-    }
-
-    /// Finds a predicted vote for the front runner that a rival would get if the rival's request arrived first. Returns
-    /// the vote and the weakest such rival. `view` is the cluster from which the forecast was run.
-    fn vote_to_redirect(&self, view: ClusterView<'_>) -> Option<(Ballot, NodeId)> {
-        let election = Election { view, term: self.term };
-        let mut rivals: Vec<_> = election.candidates().map(NodeView::id).collect();
-        rivals.sort_by_key(|id| voters_for(self.outcome.view(), *id, self.term).len());
-        let front_runner = rivals.pop()?;
-        for &ballot in self.ballots.iter().filter(|ballot| ballot.candidate == front_runner) {
-            for &rival in &rivals {
-                let Some(fork) = fork_after(view, &deliver_oldest(rival, ballot.voter)) else {
-                    continue;
-                };
-                if voters_for(fork.view(), rival, self.term).contains(ballot.voter) {
-                    return Some((ballot, rival));
-                }
-            }
-        }
-        None
-    }
-}
-
-/// Whether the vote of `term` is split, a majority has voted for one server, or a higher term has begun.
-fn is_decided(view: ClusterView<'_>, term: Term, events: &[ClusterEvent]) -> bool {
-    let decides = |node: NodeView<'_>| {
-        node.hard_state().term > term
-            || empty_tally(view, node).of(voters_for(view, node.id(), term)).is_enough()
-    };
-    view.nodes().any(decides) || is_split(view, term, events)
-}
-
-/// Whether the vote of `term` is split after a forecast's `events`. The term must have had no leader before them.
-fn is_split(view: ClusterView<'_>, term: Term, events: &[ClusterEvent]) -> bool {
-    let won_terms = events.iter().filter_map(|event| match event.fact {
-        Fact::Node(Event::Leader { term, .. }) => Some(term),
-        _ => None,
-    });
-    let election = Election::open(view, won_terms.max().unwrap_or_default());
-    election.is_some_and(|election| election.term == term && election.is_split())
 }

@@ -45,7 +45,7 @@ pub(super) fn displaced_caption(
 fn unexplained_check<'p>(view: &View<'_>, picture: &'p Picture<'_>) -> Option<&'p Comparison> {
     picture.comparison.as_ref().filter(|it| {
         matches!(it.compared, Compared::Append { is_reported: false, .. })
-            && !view.shows().has_own_pages
+            && view.shows().unreported_checks
     })
 }
 

@@ -29,6 +29,7 @@ use std::ops::Range;
 /// From this width on, the sentences fit into two lines.
 const WIDTH_FOR_TWO_LINES: u16 = 50;
 const OFFERS_HEIGHT: u16 = 1;
+const DETOUR_SENTENCES_MAX: usize = 2;
 const OFFER_GAP: u16 = 2;
 
 /// Whether the summary is shown. This does not depend on the situation, because the events would move each time that it
@@ -99,6 +100,18 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
         | Situation::Diverged(_)) => sentences(view, situation, Naming::Commands),
         situation => Vec::from_iter(situation::describe_timing(&view.facts, situation)),
     }
+}
+
+/// The summary's first sentences, for a page that takes its place after the user has left a play.
+pub(crate) fn detour_sentences(view: &View<'_>) -> Vec<String> {
+    let is_shown_below = view.ui.display.presents() && !presenter_sentences(view).is_empty();
+    if !is_wanted(view) || is_shown_below {
+        return Vec::new();
+    }
+    sentences(view, situation(view), Naming::Commands)
+        .into_iter()
+        .take(DETOUR_SENTENCES_MAX)
+        .collect()
 }
 
 /// The checklist of a waiting read, for the presenter view. Empty if none of its steps fits.

@@ -12,7 +12,7 @@ pub(crate) const OPEN: KeyBinding = row(
 .id(BindingId::Help)
 .help("show the help: type a question there, or a word")
 .keeps_walk()
-.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::RolePlay)])
 .footer(10);
 
 pub(crate) const CLOSE: KeyBinding = row(

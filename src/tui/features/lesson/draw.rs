@@ -3,16 +3,18 @@
 //! A text is identified by its `position`: the index of its statement in the play.
 
 use super::{score, task_rows};
+use crate::raft::log::Payload;
 use crate::raft::node::event::words::Wording;
 use crate::session::OpenPlay;
 use crate::session::course::practice;
 use crate::session::last_sentence;
-use crate::session::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
+use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::explain::weight::{is_deletion, is_worth_showing};
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
+use crate::tui::cluster_panes::now::summary;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, web_page, words};
@@ -315,7 +317,7 @@ fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
     text
 }
 
-/// The text after leaving a play: how to return, and anything surprising about the new path.
+/// The text after leaving a play: how to return, and what the cluster is doing.
 fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
     let settings = view.cluster.setup().node;
@@ -336,33 +338,20 @@ fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
     let mut rows = vec![SheetRow::Bright(format!(
         "{situation}. Press n to return, or space to {clock_verb} the clock."
     ))];
-    if view.playing_as.is_none()
-        && let Some(Surprise { what: surprise, remedy }) =
-            surprises::most_important(narrator, simulation.feed(), &view.facts)
+    if view.playing_as.is_some() || !narrator.has_diverged() {
+        return rows;
+    }
+    let sentences = summary::detour_sentences(view);
+    rows.extend((!sentences.is_empty()).then(|| SheetRow::Bright(sentences.join(" "))));
+    let has_noop =
+        |node: NodeView<'_>| node.log().iter().any(|entry| entry.payload == Payload::Noop);
+    if simulation.play().is_some_and(|(open, _)| !open.play.setup.node.noop)
+        && view.facts.leader.is_some_and(has_noop)
     {
-        rows.push(SheetRow::Bright(match remedy {
-            Some(remedy) => format!("{surprise} {}", remedy_text(view, remedy)),
-            None => surprise.clone(),
-        }));
-        if let Some(noop_text) = surprises::noop_explanation(narrator, &view.facts)
-            && noop_text != surprise
-        {
-            rows.push(SheetRow::Text(noop_text));
-        }
+        let text = "A no-op is an empty entry: real leaders append one (§8). The play begins without them.";
+        rows.push(SheetRow::Text(text.to_owned()));
     }
     rows
-}
-
-/// Names the key for a remedy.
-fn remedy_text(view: &View<'_>, remedy: Remedy) -> String {
-    let (statement, effect) = match remedy {
-        Remedy::Heal => ("heal", "heals the network"),
-        Remedy::Resume => ("pause", "resumes one"),
-        Remedy::Restart => ("restart", "restarts one"),
-        Remedy::Rules => ("rules", "lists the rules"),
-    };
-    let with_label = false;
-    format!("Key {} {effect}.", view.keymap.key_for(statement, with_label))
 }
 
 /// A play's summary, preceded by its title if that differs from its name. Empty if there is no summary.

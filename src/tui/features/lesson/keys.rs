@@ -126,7 +126,7 @@ pub(crate) const NEXT_PAGE: KeyBinding = row(KeyGroup::Play, NEXT, Always("next"
     .id(BindingId::NextPage)
     .help("go on to the next page (also Right), or return from an experiment")
     .advances_play()
-    .within(&[Mode::Play, Mode::Of(Pane::Be)])
+    .within(&[Mode::Play, Mode::Of(Pane::RolePlay)])
     .footer(1);
 
 pub(crate) const PREVIOUS_PAGE: KeyBinding = row(
@@ -144,14 +144,14 @@ pub(crate) const NEXT_PAGE_BY_ENTER: KeyBinding =
     row(KeyGroup::Play, &[named_key(Enter, NEXT_TEXT)], Always("next"))
         .help("on a page: go on to the next one")
         .advances_play()
-        .within(&[Mode::Text, Mode::Of(Pane::Be)])
+        .within(&[Mode::Text, Mode::Of(Pane::RolePlay)])
         .footer(25);
 
 pub(crate) const NEXT_PAGE_BY_SPACE: KeyBinding =
     row(KeyGroup::Play, &[char_key(' ', NEXT_TEXT)], Always("next"))
         .help("on a page: go on; in a task or a saved run, it runs the clock")
         .advances_play()
-        .within(&[Mode::Play, Mode::Of(Pane::Be)]);
+        .within(&[Mode::Play, Mode::Of(Pane::RolePlay)]);
 
 pub(crate) const NEXT_STATEMENT: KeyBinding = row(
     KeyGroup::Play,
@@ -189,7 +189,7 @@ pub(crate) fn shows_story_page(view: &View<'_>) -> bool {
 
 pub(crate) fn shows_choices(view: &View<'_>) -> bool {
     view.open_choices().is_some()
-        && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
+        && matches!(view.top_pane(), Some(Pane::Text | Pane::RolePlay))
         && !view.ui.display.is_reduced()
 }
 
@@ -212,7 +212,7 @@ fn no_question_open(view: &View<'_>) -> &'static str {
     let has_text = !matches!(view.simulation.page(), None | Some(Page::LeftStory | Page::Task(_)));
     if view.ui.lesson.has_answered() {
         "your answer is noted: n goes on"
-    } else if has_text || view.top_pane() == Some(Pane::Be) {
+    } else if has_text || view.top_pane() == Some(Pane::RolePlay) {
         "no question is open now: n goes on"
     } else if view.ui.clock.is_running() {
         "no question is open now: the clock is running"

@@ -90,7 +90,7 @@ fn select_server_named_in_text(app: &mut App) {
 
 /// Advances to the next text. Work that was waiting for a text to be read resumes first.
 pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
-    if app.ui.top_pane() == Some(Pane::Be) {
+    if app.ui.top_pane() == Some(Pane::RolePlay) {
         role_play::advance(app);
         return Ok(());
     }
@@ -343,7 +343,7 @@ pub(crate) fn run_next_statement(app: &mut App) -> KeyResult {
 /// During the animation to a text, skips to the text. Returns whether that consumes the key.
 pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
     let ignores_animation = matches!(kind, KeyKind::Leaves | KeyKind::ChangesNothing);
-    let is_role_play_shown = app.ui.top_pane() == Some(Pane::Be);
+    let is_role_play_shown = app.ui.top_pane() == Some(Pane::RolePlay);
     if ignores_animation
         || is_role_play_shown
         || app.ui.alarm.is_open()
@@ -353,7 +353,7 @@ pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
     }
     app.finish_animation();
     // If the skip ended at a question or an alarm, the user pressed the key before seeing it, so the key does nothing more.
-    matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesWay)
+    matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesAnimation)
         || matches!(app.simulation.page(), Some(Page::Question(_)))
         || app.ui.alarm.is_open()
 }

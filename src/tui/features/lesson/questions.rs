@@ -76,7 +76,7 @@ fn task_warning(app: &App) -> &'static str {
 
 /// The role play, if it is the topmost overlay.
 fn shown_role_play(app: &App) -> Option<&PlayedServer> {
-    if app.ui.top_pane() == Some(Pane::Be) { app.ui.role_play.played() } else { None }
+    if app.ui.top_pane() == Some(Pane::RolePlay) { app.ui.role_play.played() } else { None }
 }
 
 /// Whether this page, or the role play's question over it, has not yet been on the screen long enough to be seen.
@@ -149,7 +149,7 @@ pub(super) fn answer_or_skip(app: &mut App) -> KeyResult {
 
 /// Answers the question with a zero-based choice, and continues.
 pub(crate) fn answer_question(app: &mut App, choice: usize) -> KeyResult {
-    if app.ui.top_pane() == Some(Pane::Be) {
+    if app.ui.top_pane() == Some(Pane::RolePlay) {
         return role_play::answer(app, choice);
     }
     let Some(Page::Question(position)) = app.simulation.page() else { return Ok(()) };

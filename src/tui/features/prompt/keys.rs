@@ -16,7 +16,7 @@ pub(crate) const COMMAND: KeyBinding = row(
 .id(BindingId::CommandPrompt)
 .help("type any statement, with completion and history")
 .keeps_walk()
-.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::Be), Mode::Of(Pane::Help)])
+.within(&[Mode::Panes, Mode::List, Mode::Of(Pane::RolePlay), Mode::Of(Pane::Help)])
 .footer(11);
 
 pub(crate) const WRITE: KeyBinding =

@@ -10,13 +10,13 @@ use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
 
 pub(crate) const PANE: PaneRow = PaneRow {
-    pane: Pane::Be,
+    pane: Pane::RolePlay,
     name: "You are a server",
     modes: &[
         Mode::Question,
         Mode::Unanswered,
         Mode::Answered,
-        Mode::Of(Pane::Be),
+        Mode::Of(Pane::RolePlay),
         Mode::Play,
         Mode::Everywhere,
     ],

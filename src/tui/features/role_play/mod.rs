@@ -25,7 +25,7 @@ enum Reveal {
 }
 
 pub(crate) const LAYER: Layer = Layer {
-    is_open: |ui| ui.top_pane() == Some(Pane::Be),
+    is_open: |ui| ui.top_pane() == Some(Pane::RolePlay),
     escape: |app| {
         if app.ui.role_play.played().is_some_and(PlayedServer::shows_decision) {
             advance(app);
@@ -149,7 +149,7 @@ pub(crate) fn open_question_if_any(app: &mut App) -> bool {
     app.ui.status.clear();
     app.ui.display.zoom_out();
     app.ui.lesson.deselect_answer();
-    *app.ui.pane_scroll_mut(Pane::Be) = Scroll::default();
+    *app.ui.pane_scroll_mut(Pane::RolePlay) = Scroll::default();
     true
 }
 
@@ -176,7 +176,7 @@ fn reveal_decision(app: &mut App, reveal: Reveal) {
         let until = if continues_by_itself { Some(reading_ends_at) } else { None };
         played.stage = RolePlayStage::Told { until };
     }
-    *app.ui.pane_scroll_mut(Pane::Be) = Scroll::default();
+    *app.ui.pane_scroll_mut(Pane::RolePlay) = Scroll::default();
     app.run_one_step();
 }
 
@@ -243,7 +243,7 @@ pub(crate) fn apply_be_statements(app: &mut App) {
 pub(crate) fn is_ended_by_escape(view: &View<'_>) -> bool {
     let is_answer_shown = view.ui.role_play.played().is_some_and(PlayedServer::shows_decision);
     let has_other_thing_to_close = match view.top_pane() {
-        Some(top) => top != Pane::Be,
+        Some(top) => top != Pane::RolePlay,
         None => view.ui.has_view_to_leave(),
     };
     view.playing_as.is_some() && !is_answer_shown && !has_other_thing_to_close

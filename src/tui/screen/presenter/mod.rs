@@ -76,7 +76,7 @@ pub(super) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     for (row, line) in (0..area.height).zip(fit_lines(lines(view, area), area.height)) {
         Pen::on(buffer, area, row, view.theme).line(&line);
     }
-    if !footer::has_message(view, layout.footer.width)
+    if !footer::has_message(view)
         && !view.is_typing()
         && !view.ui.alarm.is_open()
         && let Some(offers) = now::summary::presenter_offers(view, layout.footer.width - 1)

@@ -34,7 +34,7 @@ pub(crate) enum KeyKind {
     /// Like `Usual`, but keeps the walk.
     KeepsWalk,
     /// If the animation is running, finishes it and does nothing else. Keeps the walk.
-    OnlyFinishesWay,
+    OnlyFinishesAnimation,
     /// Advances the play, but never past a question or a task that has only just appeared.
     GoesOn,
     /// Answers a question, but never one that the user cannot have seen yet.

@@ -33,7 +33,8 @@ impl View<'_> {
             }
             let page = self.simulation.page();
             let has_question = self.open_choices().is_some();
-            let is_dismissed = self.ui.lesson.is_closed() && self.top_pane() != Some(Pane::Be);
+            let is_dismissed =
+                self.ui.lesson.is_closed() && self.top_pane() != Some(Pane::RolePlay);
             let is_active = |mode: &Mode| match mode {
                 Mode::Unanswered => has_question,
                 Mode::Question => has_question && !is_dismissed,
@@ -60,7 +61,7 @@ impl View<'_> {
 
     /// The number of choices of the open question.
     pub fn open_choices(&self) -> Option<usize> {
-        if self.top_pane() == Some(Pane::Be) {
+        if self.top_pane() == Some(Pane::RolePlay) {
             let played = self
                 .ui
                 .role_play

@@ -159,7 +159,7 @@ impl KeyBinding {
     }
 
     pub(crate) const fn only_finishes_animation(self) -> Self {
-        Self { kind: KeyKind::OnlyFinishesWay, ..self }
+        Self { kind: KeyKind::OnlyFinishesAnimation, ..self }
     }
 
     pub(crate) const fn advances_play(self) -> Self {

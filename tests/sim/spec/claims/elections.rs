@@ -1,4 +1,4 @@
-//! What the window claims about elections: the votes in the servers' rows, a split vote, the advice in the footer, and the
+//! What the window claims about elections: the votes in the servers' rows, a split vote, and the
 //! states and the lit transition of Figure 4. Each is read from the drawn frame.
 //!
 //! Random runs seldom stop in the middle of an election, so each moment is also taken further: two more servers start one.
@@ -17,7 +17,6 @@ use granary::ids::{NodeId, Term};
 use granary::node::{self, Event, RuleName};
 use granary::play::Run;
 use granary::session::Simulation;
-use granary::transport::{Message, MessageKind};
 use granary::tui::cluster_panes::logs::placed_rows;
 use granary::tui::screen::draw::draw;
 use granary::tui::state::{Pane, SERVERS_MAX};
@@ -28,13 +27,10 @@ use std::collections::BTreeSet;
 
 const VOTE: &str = "vote in a row";
 const SPLIT: &str = "split vote";
-const HEARS_FIRST: &str = "who hears whom first";
-const WAY_TO_SPLIT: &str = "keys for a split vote";
-const IN_FLIGHT: &str = "votes in flight";
 const STATES: &str = "states";
 const TRANSITION: &str = "lit transition";
 
-pub const KINDS: &[&str] = &[VOTE, SPLIT, HEARS_FIRST, WAY_TO_SPLIT, IN_FLIGHT, STATES, TRANSITION];
+pub const KINDS: &[&str] = &[VOTE, SPLIT, STATES, TRANSITION];
 
 const SIZE: (u16, u16) = (100, 32);
 /// How many single steps of an election are checked for their transition.
@@ -58,7 +54,7 @@ pub fn check(simulation: &Simulation, _: &Run, truth: &Truth, coverage: &mut Cov
     for node in nodes.take(2) {
         frame = transition(&mut contest, &frame, &on(node.id(), NodeAction::Elect), coverage)?;
     }
-    advice(contest.clone(), coverage)?;
+    contest_the_vote(contest.clone(), coverage)?;
     for _ in 0..STEPS {
         frame = transition(&mut contest, &frame, &Action::Step(1), coverage)?;
     }
@@ -70,7 +66,6 @@ struct Frame {
     rows: Vec<Vec<char>>,
     states: Rect,
     servers: Placed,
-    selected: NodeId,
     /// The sentences of Now.
     now: String,
 }
@@ -90,7 +85,6 @@ impl Frame {
             rows,
             states: layout.inner(Pane::States),
             servers: placed_rows(&view, &layout).expect("nothing is zoomed"),
-            selected: view.selected().id(),
             now: lines_in(&buffer, layout.summary()).join(" "),
         }
     }
@@ -193,12 +187,6 @@ fn events(cluster: &mut Cluster, actions: &[Action]) -> Vec<ClusterEvent> {
 fn number_after(text: &str, words: &str) -> Option<u64> {
     let (_, rest) = text.split_once(words)?;
     rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
-}
-
-/// The digit before the first occurrence of `words`.
-fn digit_before(text: &str, words: &str) -> Option<NodeId> {
-    let (before, _) = text.split_once(words)?;
-    Some(NodeId(before.chars().next_back()?.to_digit(10)?.into()))
 }
 
 fn votes(frame: &Frame, truth: &Truth, coverage: &mut Coverage) -> Verdict {
@@ -310,124 +298,21 @@ fn is_plainly_split(view: ClusterView<'_>) -> bool {
         && !view.nodes().any(|node| has_majority(node) || node.leader().is_some())
 }
 
-/// Follows the footer's advice to its end, and checks each step.
-fn advice(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
-    // The term of the election that the advice has promised to split.
-    let mut term = None;
-    // Each piece of advice uses up a voter, or lets a tick pass.
-    for _ in 0..2 * ELECTION_TICKS {
+/// Lets the candidates' requests reach the voters in turns, which often splits the vote, and checks each frame.
+fn contest_the_vote(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
+    let is_candidate = |node: &NodeView<'_>| node.role() == Some(node::Role::Candidate);
+    let (candidates, voters): (Vec<_>, Vec<_>) = simulation.view().nodes().partition(is_candidate);
+    let turns = voters.iter().zip(candidates.iter().cycle());
+    let deliveries =
+        turns.map(|(voter, candidate)| deliver(candidate.id(), Some(voter.id()), Pick::First));
+    let actions: Vec<_> = deliveries.chain([Action::Tick(1), Action::Tick(1)]).collect();
+    for action in actions {
         let frame = Frame::of(&simulation);
-        let in_frame = |why: String| format!("{why}, in\n{frame}");
-        let view = simulation.view();
-        split_vote(&frame, &simulation, coverage).map_err(in_frame)?;
-        let footer = footer_with_all_keys(&frame);
-        let voter = digit_before(&footer, " will hear ");
-        let Some(voter) = voter.or_else(|| number_after(&footer, " lets s").map(NodeId)) else {
-            if term.is_some() {
-                let wins = |event: &ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { term: won, .. }) if Some(won) == term);
-                let later = events(&mut view.fork(), &[Action::Tick(ELECTION_TICKS)]);
-                let is_won = simulation.feed().newest_first().chain(&later).any(wins);
-                demand!(!is_won, "the vote is not split, in\n{frame}");
-                coverage.judged(WAY_TO_SPLIT);
-            }
-            return Ok(());
-        };
-        hears_first(view, voter, &footer).map_err(in_frame)?;
-        coverage.judged(HEARS_FIRST);
-        let is_about_split = footer.contains("split");
-        demand!(is_about_split || term.is_none(), "the split vote is given up, in\n{frame}");
-        if !is_about_split {
-            return Ok(());
+        split_vote(&frame, &simulation, coverage).map_err(|why| format!("{why}, in\n{frame}"))?;
+        if simulation.view().fork().act(&action, &mut EventBuffer::default()).is_ok() {
+            act(&mut simulation, &action);
         }
-        let candidates = view.nodes().filter(|node| node.role() == Some(node::Role::Candidate));
-        term = term.or(candidates.map(|node| node.hard_state().term).max());
-        let action = match (digit_before(&footer, " t."), number_after(&footer, " < ")) {
-            (Some(another), _) => on(another, NodeAction::Elect),
-            (None, Some(rival)) => deliver(NodeId(rival), Some(voter), Pick::First),
-            (None, None) => Action::Tick(1),
-        };
-        act(&mut simulation, &action);
     }
-    Err(format!("the advice does not lead to a split vote, in\n{}", Frame::of(&simulation)))
-}
-
-/// The footer with its keys as `2 < 3` and `5 t`, including the digit that it leaves out for the selected server.
-fn footer_with_all_keys(frame: &Frame) -> String {
-    let selected = frame.selected.0;
-    let footer = frame.row(frame.rows.len() - 1);
-    [" <", " t."]
-        .iter()
-        .fold(footer, |footer, key| {
-            let sequence = format!(" then{key}");
-            if footer.contains(&sequence) {
-                footer.replace(&sequence, key)
-            } else {
-                footer.replace(key, &format!(" {selected}{key}"))
-            }
-        })
-        .replace(" then ", " ")
-}
-
-/// The first vote request to reach the voter is the one that the footer names: by itself, and after the keys.
-fn hears_first(view: ClusterView<'_>, voter: NodeId, footer: &str) -> Verdict {
-    let first_sender = |actions: &[Action]| {
-        events(&mut view.fork(), actions).into_iter().find_map(|event| match event.fact {
-            Fact::Delivered { from, kind: MessageKind::Vote, .. } if event.node == Some(voter) => {
-                Some(from.0)
-            }
-            _ => None,
-        })
-    };
-    let first = first_sender(&[Action::Tick(ELECTION_TICKS)]);
-    if let Some(predicted) = number_after(footer, " will hear s") {
-        demand!(first == Some(predicted), "{voter} hears {first:?} first");
-    }
-    if let Some(rival) = number_after(footer, " < ") {
-        demand!(digit_before(footer, " < ") == Some(voter), "the keys select another server");
-        let first = first_sender(&[deliver(NodeId(rival), Some(voter), Pick::First)]);
-        demand!(first == Some(rival), "after the keys, {voter} hears {first:?} first");
-    }
-    Ok(())
-}
-
-/// The votes that the footer calls in flight are those that the candidate counts once they are delivered.
-fn votes_in_flight(frame: &Frame, view: ClusterView<'_>, coverage: &mut Coverage) -> Verdict {
-    let footer = frame.row(frame.rows.len() - 1);
-    let (Some(count), Some(candidate)) =
-        (number_after(&footer, " "), number_after(&footer, " for s"))
-    else {
-        return Ok(());
-    };
-    let candidate = NodeId(candidate);
-    let mut copy = view.fork();
-    let is_yes =
-        |message: &Message| matches!(message, Message::RequestVoteReply(reply) if reply.granted);
-    let term = view.node(candidate).map(|node| node.hard_state().term);
-    let replies = view.messages_in_flight().filter(|flight| {
-        let envelope = &flight.envelope;
-        flight.is_deliverable()
-            && envelope.to == candidate
-            && Some(envelope.term) == term
-            && is_yes(&envelope.message)
-    });
-    let deliveries: Vec<_> = replies
-        .map(|flight| {
-            Action::Message(
-                MessageChoice::Number(flight.number),
-                Pick::First,
-                MessageAction::Deliver,
-            )
-        })
-        .collect();
-    let happened = events(&mut copy, &deliveries);
-    if happened.iter().any(|event| event.fact.is_crash()) {
-        coverage.waived(IN_FLIGHT, "the candidate crashes first");
-        return Ok(());
-    }
-    let votes =
-        |view: ClusterView<'_>| view.node(candidate).map_or(0, |node| node.votes().len() as u64);
-    demand!(votes(copy.view()) == votes(view) + count, "other votes arrive, in\n{frame}");
-    coverage.judged(IN_FLIGHT);
     Ok(())
 }
 
@@ -471,7 +356,6 @@ fn transition(
         .any(|event| matches!(event.fact, Fact::Node(Event::Precampaign { .. })));
     let after = standings(simulation.view());
     let frame = Frame::of(simulation);
-    votes_in_flight(&frame, simulation.view(), coverage)?;
     let pairs = (1..).zip(before.into_iter().zip(after));
     let changed: Vec<_> = pairs.filter(|(_, (before, after))| before != after).collect();
     let expected = match changed[..] {

@@ -1,5 +1,5 @@
-//! Draws the footer. Where the status line leaves room, it shows the first of these that applies: the choice of a
-//! message to deliver, advice in an election, or hints for the available keys. Clicking a key presses it.
+//! Draws the footer. Where the status line leaves room, it shows the choice of a
+//! message to deliver, or hints for the available keys. Clicking a key presses it.
 //!
 //! While the user is just exploring, with no overlay, task or selected message, the hints have fixed places.
 //! Otherwise [`ranking`] orders them.
@@ -8,7 +8,7 @@ mod key_hint;
 mod ranking;
 mod urgency;
 
-use super::{advice, status_line};
+use super::status_line;
 use crate::tui::features::{delivery, prompt};
 use crate::tui::state::layout::{Layout, split_left};
 use crate::tui::state::{Pane, StatusLine};
@@ -68,9 +68,6 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> V
     if let Some(receiver) = view.ui.delivery.receiver() {
         return Vec::from_iter(delivery::draw::question_key(view, receiver, area, position));
     }
-    if let Some(text) = advice::text(view, area.width) {
-        return keys_of_advice(&text, position.x - area.x);
-    }
     let mut end = area.x;
     for (index, hint) in hints(view, layout, area.width).iter().enumerate() {
         let start = end + gap_before(index);
@@ -78,21 +75,6 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> V
         if position.x < end {
             return Vec::from_iter(hint.key_at(position.x.saturating_sub(start)));
         }
-    }
-    Vec::new()
-}
-
-/// The keys between the backticks at a column of the advice, or right beside it. The last key has a label, which counts too.
-fn keys_of_advice(text: &str, column: u16) -> Vec<Key> {
-    let parts: Vec<_> = text.split('`').collect();
-    let mut start = gap_before(0);
-    for (index, part) in parts.iter().enumerate() {
-        let end = start + columns(part);
-        let margin = if index + 2 == parts.len() { columns(parts[index + 1]) } else { 1 };
-        if index % 2 == 1 && (start - 1..end + margin).contains(&column) {
-            return part.split(' ').filter_map(|word| word.parse().ok()).map(Key::char).collect();
-        }
-        start = end;
     }
     Vec::new()
 }
@@ -113,10 +95,6 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         delivery::draw::draw_question(view, receiver, &mut pen);
         return;
     }
-    if let Some(text) = advice::text(view, area.width) {
-        advice::draw(view, &text, &mut pen);
-        return;
-    }
     for (index, hint) in hints(view, layout, area.width).iter().enumerate() {
         let end = pen.column() + gap_before(index) + hint.width();
         if hint.is_next {
@@ -132,12 +110,11 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 }
 
 /// Whether the footer has something to say besides its hints for keys.
-pub(crate) fn has_message(view: &View<'_>, width: u16) -> bool {
+pub(crate) fn has_message(view: &View<'_>) -> bool {
     view.is_typing()
         || view.ui.alarm.is_open()
         || status(view).is_some()
         || view.ui.delivery.receiver().is_some()
-        || advice::text(view, width).is_some()
 }
 
 /// The status line, or else the progress of a long operation.

@@ -9,19 +9,14 @@ use super::runs::RandomRun;
 use super::{act, check_runs, pass};
 use crate::support::effort::short_or_long;
 use granary::cluster::action::{NodeAction, NodeSelector};
-use granary::cluster::{Action, ClusterEvent, ClusterView, Fact, NodeView};
+use granary::cluster::{Action, ClusterView, NodeView};
 use granary::explain::why::WhyQuestion;
 use granary::ids::NodeId;
-use granary::node::Event;
 use granary::play::{Instruction, Run};
 use granary::session::Simulation;
 
 const REFUSAL: &str = "would refuse";
 const AGREEMENT: &str = "would agree";
-const SPLIT: &str = "For a split vote";
-const HEARS_FIRST: &str = "will hear";
-const SPLITS_BY_ITSELF: &str = "the vote will be split";
-const IN_FLIGHT: &str = "still in flight";
 const ELECTS: &str = "space lets the servers elect one";
 
 /// Whether a voter grants the request that a candidate sends now. `None` if that never reaches it.
@@ -99,65 +94,6 @@ fn every_forecast_of_now_and_of_the_answers_comes_true() {
     });
 }
 
-fn footer(run: &mut RandomRun) -> String {
-    run.window.app.ui.status.clear();
-    run.window.shown().lines().last().expect("a footer").to_owned()
-}
-
-fn highest_term(view: ClusterView<'_>) -> u64 {
-    view.nodes().map(|node| node.hard_state().term.0).max().expect("a server")
-}
-
-fn is_won(view: ClusterView<'_>, term: u64) -> bool {
-    let wins = |event: &ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { term: won, .. }) if won.0 == term);
-    pass(&mut view.fork(), 100).iter().any(wins)
-}
-
-/// Judges the footer's advice in a contested election, and follows it.
-fn check_footer(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
-    let mut text = footer(run);
-    let (view, said) = (run.window.view(), numbers(&text));
-    let term = highest_term(view);
-    if text.contains(HEARS_FIRST) {
-        let vote = pass(&mut view.fork(), 100).into_iter().find_map(|event| match event.fact {
-            Fact::Node(Event::VoteGranted { to, term: its, .. })
-                if event.node == Some(NodeId(said[0])) && its.0 == term =>
-            {
-                Some(to.0)
-            }
-            _ => None,
-        });
-        demand!(vote == Some(said[1]), "`{text}`, but it votes for {vote:?}");
-        coverage.judged(HEARS_FIRST);
-    }
-    if text.contains(IN_FLIGHT) {
-        let is_vote = |it: &&granary::transport::InFlight| {
-            it.envelope.to.0 == said[1]
-                && it.envelope.message.kind() == granary::transport::MessageKind::VoteReply
-        };
-        demand!(view.messages_in_flight().filter(is_vote).count() as u64 >= said[0], "`{text}`");
-        coverage.judged(IN_FLIGHT);
-    }
-    let Some(kind) = [SPLIT, SPLITS_BY_ITSELF].into_iter().find(|it| text.contains(it)) else {
-        return Ok(());
-    };
-    let promise = text.clone();
-    let steps = match text.split_once(" steps)") {
-        Some((start, _)) => *numbers(start).last().expect("a count"),
-        None => u64::from(kind == SPLIT),
-    };
-    for _ in 0..steps {
-        let advice = text.split_once(SPLIT).and_then(|(_, it)| it.split_once("press "));
-        let (_, keys) = advice.ok_or(format!("`{promise}` is followed by `{text}`"))?;
-        let keys = keys.split(['.', ':']).next().expect("keys").replace(" then ", " ");
-        run.press(&keys).keys("Esc");
-        text = footer(run);
-    }
-    demand!(!is_won(run.window.view(), term), "term {term} is won after `{promise}`");
-    coverage.judged(kind);
-    Ok(())
-}
-
 /// Judges the advice after a write that finds no leader.
 fn check_refused_write(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict {
     if run.window.view().nodes().all(|node: NodeView<'_>| node.leader() != Some(node.id()))
@@ -172,8 +108,7 @@ fn check_refused_write(run: &mut RandomRun, coverage: &mut Coverage) -> Verdict 
 
 #[test]
 fn the_advice_in_the_bars_comes_true() {
-    let kinds = [SPLIT, HEARS_FIRST, SPLITS_BY_ITSELF, IN_FLIGHT, ELECTS];
-    check_runs(short_or_long(0..10, 0..60), &kinds, |run, coverage| {
+    check_runs(short_or_long(0..10, 0..60), &[ELECTS], |run, coverage| {
         for _ in 0..10 {
             run.act();
             // These contested elections meet whatever faults and members there are.
@@ -184,7 +119,6 @@ fn the_advice_in_the_bars_comes_true() {
             }
             for _ in 0..2 {
                 if run.is_safe() {
-                    check_footer(run, coverage)?;
                     run.run("tick");
                 }
             }

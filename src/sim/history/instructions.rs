@@ -1,4 +1,4 @@
-//! Exports ("spells") a branch of the history as complete instructions, so that it can be saved as text. An interrupted
+//! Exports a branch of the history as complete instructions, so that it can be saved as text. An interrupted
 //! instruction is replaced by the part of it that ran.
 //!
 //! For example, an interrupted `tick 10` may become `tick 3; step 2`. An interrupted flush becomes its deliveries, and
@@ -44,12 +44,12 @@ impl History {
         from: u64,
         with_notes: bool,
     ) -> Result<Vec<PathInstruction>, TravelError> {
-        self.spell_path_of_play(from, with_notes, &[])
+        self.instructions_with_play(from, with_notes, &[])
     }
 
     /// Like [`Self::spell_path`], but with notes it also restores two things from `play` that the history does not
     /// store: the `chapter` lines, and each note's `kv` option.
-    pub(crate) fn spell_path_of_play(
+    pub(crate) fn instructions_with_play(
         &self,
         from: u64,
         with_notes: bool,
