@@ -136,7 +136,7 @@ fn the_reported_depth_is_the_length_of_the_path_and_run_do_replays_it() {
 
 #[test]
 fn a_search_copes_with_the_largest_number() {
-    // The only server cannot start again, so each trial search ends at once.
+    // The only server cannot start again, so the search ends at once.
     let start = "cluster 1; elect s1; settle; submit x=1; submit x=2; crash s1; rot s1 1";
     let ran = run(&["find", "--do", start, "s1 commit>=9223372036854775808"]);
     assert_eq!(ran.code, 1, "{}", ran.err);

@@ -241,7 +241,7 @@ fn a_server_that_hangs_up_leads_to_the_option_from() {
     });
     let (code, said) = cluster.run_in_parent_dir("backup store.backup");
     assert!(
-        code != 0 && said.contains("no leader could send") && said.contains("--from"),
+        code == 1 && said.contains("no leader could send") && said.contains("--from"),
         "{said}"
     );
 }

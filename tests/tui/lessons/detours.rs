@@ -65,15 +65,17 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let most =
         view.nodes().map(|node| reachable_voters(view, node)).max().expect("there are servers");
     let can_lead = most >= majority;
-    demand(!says("Without a majority") || !can_lead, "whether a leader is possible");
+    let says_no_majority = says("Without a majority") || says("No server can reach another");
+    demand(!says_no_majority || !can_lead, "whether a leader is possible");
     let is_plain = window.app.simulation.violations().is_empty()
         && view.rules().all_hold()
         && !view.has_changed_members();
+    demand(!is_plain || can_lead || says_no_majority, "the missing majority");
     demand(!is_plain || said.matches(". ").count() > 2, "nothing on the cluster");
     let causes = ["does not sync", "fixed election timeout", "round trip", "little time"];
     let says_why = !can_lead || causes.into_iter().any(says);
     pass(window, if says_why { 0 } else { PATIENCE });
-    demand(says_why || is_led(window.view()), "whether there is a leader in the end");
+    demand(is_led(window.view()) != says_why, "whether there is a leader in the end");
     (!wrong.is_empty()).then(|| format!("{}: {said}", wrong.join(", ")))
 }
 
