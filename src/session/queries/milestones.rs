@@ -6,7 +6,7 @@
 
 pub(crate) use crate::session::parts::feed::key_events::{KeyEvent, KeyRank, Kind};
 
-use super::look_ahead::{LookAhead, StepAhead};
+use super::steps_ahead::{StepAhead, StepsAhead};
 use super::term_rise::{TermChanges, TermRise};
 use crate::raft::ids::Tick;
 use crate::session::parts::chaos::Chaos;
@@ -216,7 +216,7 @@ impl<'a> Milestones<'a> {
         let mut is_at_rest = Rest::is_complete(copy.view());
         let ended_leases = LeaseEnd::leaders(copy.view());
         let mut terms = TermChanges::default();
-        let mut ahead = LookAhead::new(copy, chaos, steps_max);
+        let mut ahead = StepsAhead::new(copy, chaos, steps_max);
         let mut found: Option<(Round, u64)> = None;
         while let Some(step) = ahead.advance() {
             if step == StepAhead::Chaos {

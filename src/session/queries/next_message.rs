@@ -1,7 +1,7 @@
 //! Looks ahead for the next message that a server receives, or for the reason why none arrives. Replies that
 //! change nothing are skipped.
 
-use super::look_ahead::{LookAhead, STEPS_MAX, StepAhead};
+use super::steps_ahead::{STEPS_MAX, StepAhead, StepsAhead};
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::AckIgnoreReason::{Installing, Known, Overtaken};
@@ -162,7 +162,7 @@ pub(super) fn count_steps(
     let violation_count = run.checker().violations().len();
     let mut search = MessageSearch::new(server, &facts_of(&run));
     let mut losses = Losses::default();
-    let mut ahead = LookAhead::new(run, chaos, steps_max);
+    let mut ahead = StepsAhead::new(run, chaos, steps_max);
     while let Some(step) = ahead.advance() {
         if step == StepAhead::Chaos {
             if search.destination.is_some() {

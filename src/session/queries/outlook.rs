@@ -8,11 +8,11 @@
 //! actions, after which the servers run on their own.
 
 use super::attempt::Attempt;
-use super::look_ahead::OFFER_STEPS_MAX;
 use super::milestones::{Milestones, NoMilestone};
 use super::narrator::Narrator;
 use super::next_message::{Destination, NoMessage, count_steps};
 use super::request_start::RequestMessages;
+use super::steps_ahead::OFFER_STEPS_MAX;
 use crate::raft::ids::{NodeId, Tick};
 use crate::session::parts::chaos::Chaos;
 use crate::session::parts::following::Servers;

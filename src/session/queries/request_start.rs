@@ -1,6 +1,6 @@
 //! Finds the step in which a client's request first gets anywhere. Idle traffic that was sent earlier arrives before it.
 
-use super::look_ahead::{LookAhead, STEPS_MAX, StepAhead};
+use super::steps_ahead::{STEPS_MAX, StepAhead, StepsAhead};
 use crate::raft::node::Event;
 use crate::raft::node::event::CommitCause;
 use crate::raft::transport::{InFlight, Message, MessageNumber};
@@ -36,7 +36,7 @@ impl RequestMessages {
 
     /// The argument of the `step` statement that ends with the first step that is worth showing.
     pub fn count_steps(&self, run: Run, chaos: Option<Chaos>) -> Option<u64> {
-        let mut ahead = LookAhead::new(run, chaos, STEPS_MAX);
+        let mut ahead = StepsAhead::new(run, chaos, STEPS_MAX);
         while ahead.advance()? == StepAhead::Time && !self.is_worth_showing(ahead.events()) {}
         Some(ahead.step_count)
     }

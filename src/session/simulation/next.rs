@@ -3,9 +3,9 @@
 use super::Simulation;
 use super::opening::Opening;
 use crate::raft::ids::NodeId;
-use crate::session::queries::look_ahead::STEPS_MAX;
 use crate::session::queries::milestones::NoMilestone;
 use crate::session::queries::next_message::{MessageSearch, NoMessage};
+use crate::session::queries::steps_ahead::STEPS_MAX;
 use crate::sim::cluster::Action;
 use crate::sim::follow;
 use crate::sim::history::{Moment, Remark, TravelError};

@@ -3,8 +3,8 @@
 use super::Simulation;
 
 use crate::raft::ids::Tick;
-use crate::session::queries::look_ahead::STEPS_MAX;
 use crate::session::queries::request_start::RequestMessages;
+use crate::session::queries::steps_ahead::STEPS_MAX;
 use crate::sim::cluster::Action;
 use crate::sim::history::travel::Stop;
 use crate::sim::history::{BranchId, History, Moment, Remark, ReturnMark, TravelError};

@@ -36,6 +36,7 @@ mod targets;
 mod tick;
 #[doc(hidden)]
 pub mod trace;
+pub(crate) mod trial_run;
 mod used_names;
 #[doc(hidden)]
 pub mod view;

@@ -9,14 +9,14 @@ use crate::raft::text::join_with;
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::action::{Heal, MessageFilter, NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::{Cause, Fact, MessageSummary, clauses};
-use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::trial_run::{Budget, TrialRun};
+use crate::sim::cluster::{Action, ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::wording::explain_in;
 use crate::sim::explain::wording::removed::truncated_range;
 use std::collections::BTreeMap;
 
-/// The limits for running the copy once: in ticks, and in node ticks and deliveries.
-const TICKS_MAX: u64 = 2_000;
-const WORK_MAX: u64 = 20_000;
+/// How long the copy waits for one group of followers.
+const BUDGET: Budget = Budget { ticks: 2_000, work: 20_000 };
 
 /// What a follower has done with the leader's messages, until it had all entries that the leader has now.
 struct FollowerRecord {
@@ -46,7 +46,7 @@ struct Start<'a> {
 }
 
 struct Observer {
-    copy: Cluster,
+    copy: TrialRun,
     leader: NodeId,
     term: Term,
     last: Index,
@@ -140,7 +140,7 @@ impl Observer {
         let Start { view, leader, .. } = start;
         let (id, term) = (leader.id(), leader.hard_state().term);
         Self {
-            copy: view.fork(),
+            copy: view.ahead(BUDGET),
             leader: id,
             term,
             last: leader.log().last_index(),
@@ -168,10 +168,9 @@ impl Observer {
     }
 
     fn revive(&mut self, stopped: NodeSet) {
-        let up: NodeSet =
-            self.copy.view().nodes().filter(|it| it.is_up()).map(NodeView::id).collect();
+        let down = self.servers_where(|it| !it.is_up());
         for (server, record) in self.followers.iter_mut().filter(|(it, _)| stopped.contains(**it)) {
-            record.revival = Some(if up.contains(*server) { "resumed" } else { "restarted" });
+            record.revival = Some(if down.contains(*server) { "restarted" } else { "resumed" });
         }
         for action in [NodeAction::Restart, NodeAction::Resume] {
             self.act(&Action::Node(NodeSelector::These(stopped.iter().collect()), action));
@@ -185,17 +184,17 @@ impl Observer {
 
     /// Lets time pass until these followers are repaired, and the leader knows it.
     fn run(&mut self, followers: NodeSet) {
-        let work_at_start = self.copy.view().work();
-        for _ in 0..TICKS_MAX {
+        self.copy.renew(BUDGET);
+        loop {
             let view = self.copy.view();
             let is_known = |it| {
                 view.node(self.leader).is_some_and(|leader| leader.match_index(it) >= self.last)
             };
             let is_done = followers.iter().all(|it| self.followers[&it].is_done && is_known(it));
-            if is_done || !self.leads() || view.work() - work_at_start > WORK_MAX {
+            if is_done || !self.leads() || !self.copy.tick() {
                 return;
             }
-            self.act(&Action::Tick(1));
+            self.record_new_events();
             for (_, record) in self.followers.iter_mut().filter(|(it, _)| followers.contains(**it))
             {
                 record.ticks_waited += 1;
@@ -204,10 +203,13 @@ impl Observer {
     }
 
     fn act(&mut self, action: &Action) {
-        let mut buffer = EventBuffer::default();
         // An action that has nothing to act on fails, which does no harm here.
-        let _ = self.copy.act(action, &mut buffer);
-        for event in buffer.events {
+        self.copy.act(action);
+        self.record_new_events();
+    }
+
+    fn record_new_events(&mut self) {
+        for event in self.copy.take_events() {
             if self.end.is_none() {
                 self.record(event);
             }

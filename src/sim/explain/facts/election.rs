@@ -1,16 +1,12 @@
-//! Analyses an election: whether its vote is split, and when the next one starts.
+//! Analyses an election: who can still win it, and whether its vote is split.
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, HardState, LogPosition};
 use crate::raft::node::rules::elections::is_up_to_date;
-use crate::raft::node::{Event, RaftNode, Role, RuleName, Tally};
+use crate::raft::node::{RaftNode, Role, RuleName, Tally};
 use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::action::{Link, MessageAction, MessageChoice, MessageFilter, Pick};
-use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{Action, ClusterView, EventBuffer, NodeView};
-
-/// The most server ticks and deliveries that [`next_timeouts`] simulates. Drawing calls it for each frame.
-const TIMEOUT_WORK_MAX: u64 = 500;
+use crate::sim::cluster::{Action, ClusterView, NodeView};
 
 pub(crate) fn deliver_oldest(from: NodeId, to: NodeId) -> Action {
     let filter = MessageFilter { link: Link { from: Some(from), to: Some(to) }, kind: None };
@@ -28,25 +24,6 @@ pub(in crate::sim::explain) fn is_about_to_ask(candidate: NodeView<'_>) -> bool 
 /// The voters that a candidate will still ask, because they have not answered.
 pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
     candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
-}
-
-/// The ticks until the next election starts if only time passes, and the servers that start one in that tick.
-pub(crate) fn next_timeouts(view: ClusterView<'_>, ticks_max: u64) -> Option<(u64, NodeSet)> {
-    let mut fork = view.fork();
-    let mut ticks = 0;
-    while ticks < ticks_max && fork.view().work() < view.work() + TIMEOUT_WORK_MAX {
-        let mut buffer = EventBuffer::default();
-        fork.act(&Action::Tick(1), &mut buffer).ok()?;
-        ticks = fork.view().now().0 - view.now().0;
-        let campaigns = buffer.events.iter().filter(|event| {
-            matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
-        });
-        let timed_out: NodeSet = campaigns.filter_map(|event| event.node).collect();
-        if !timed_out.is_empty() {
-            return Some((ticks, timed_out));
-        }
-    }
-    None
 }
 
 /// An empty tally of a server's own voters.

@@ -13,7 +13,8 @@ use crate::sim::cluster::action::{
     RequestTarget,
 };
 use crate::sim::cluster::event::{Fact, RequestId, Setting};
-use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
+use crate::sim::cluster::trial_run::{Budget, TrialRun};
+use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::Explanation;
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::wording::{Circumstances, OnCopy, explain_in, is_circumstance};
@@ -151,8 +152,8 @@ impl Suggestion {
     }
 
     /// Returns whether the statement has had its effect.
-    pub(super) fn run_on(&self, cluster: &mut Cluster, buffer: &mut EventBuffer) -> bool {
-        cluster.act(&self.action, buffer).is_ok_and(|no_effects| no_effects.is_empty())
+    pub(super) fn run_on(&self, copy: &mut TrialRun) -> bool {
+        copy.act(&self.action)
     }
 }
 
@@ -243,36 +244,29 @@ impl<'a> Lookahead<'a> {
         suggestions: &[&Suggestion],
         mut is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
     ) -> Option<Prediction> {
-        let mut fork = self.view.fork();
-        let mut buffer = EventBuffer::default();
-        if !suggestions.iter().all(|suggestion| suggestion.run_on(&mut fork, &mut buffer)) {
+        let ticks = self.horizon_ticks().min(ticks_max);
+        let mut ahead = self.view.ahead(Budget { ticks, work: self.work_left.get() });
+        if !suggestions.iter().all(|suggestion| suggestion.run_on(&mut ahead)) {
             return None;
         }
-        let start = self.view.now();
-        let work_at_start = self.view.work();
-        let deadline = start.plus(self.horizon_ticks().min(ticks_max));
         let mut events = Vec::new();
-        loop {
-            let view = fork.view();
-            let wanted_index = buffer.events.iter().position(|event| is_wanted(event, view));
-            let work_spent = view.work() - work_at_start;
-            let is_exhausted = view.now() >= deadline || work_spent >= self.work_left.get();
-            if wanted_index.is_some() || is_exhausted {
-                self.work_left.set(self.work_left.get().saturating_sub(work_spent));
-                self.ticks_covered.set(view.now().0 - start.0);
-                let event = buffer.events[wanted_index?].clone();
-                events.append(&mut buffer.events);
-                return Some(Prediction {
-                    ticks_ahead: event.tick.0 - start.0,
-                    event,
-                    copy: fork,
-                    events,
-                });
+        let wanted = loop {
+            if let Some(event) = ahead.events().iter().find(|it| is_wanted(it, ahead.view())) {
+                break Some(event.clone());
             }
-            events.extend(buffer.events.drain(..).filter(is_circumstance));
-            buffer.clear();
-            fork.act(&Action::Tick(1), &mut buffer).ok()?;
-        }
+            events.extend(ahead.events().iter().filter(|it| is_circumstance(it)).cloned());
+            if !ahead.tick() {
+                break None;
+            }
+        };
+        let start = self.view.now();
+        let work_spent = ahead.view().work() - self.view.work();
+        self.work_left.set(self.work_left.get().saturating_sub(work_spent));
+        self.ticks_covered.set(ahead.view().now().0 - start.0);
+        let event = wanted?;
+        events.extend(ahead.take_events());
+        let ticks_ahead = event.tick.0 - start.0;
+        Some(Prediction { ticks_ahead, event, copy: ahead.into_cluster(), events })
     }
 
     /// How far to look ahead: several election timeouts, and beyond the last timer that is running. Latency adds

@@ -6,7 +6,8 @@ use crate::raft::log::HardState;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::action::{Links, MessageFilter, NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::Setting;
-use crate::sim::cluster::{Action, Cluster, ClusterView, EventBuffer, NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::cluster::trial_run::{Budget, TrialRun};
+use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 
 /// How many leaders get the chance to last, budget permitting. The first attempt is often spent on an election.
@@ -74,21 +75,20 @@ impl Facts<'_> {
 
     /// Whether a copy is better off after a statement. A leader that lasts counts first, and then the number of faults.
     pub(crate) fn is_helped_by(&self, statement: &Suggestion) -> bool {
-        let mut copy = self.view.fork();
-        if !statement.run_on(&mut copy, &mut EventBuffer::default()) {
+        // `keeps_leader` gives each of its attempts a budget.
+        let unchanged = || self.view.ahead(Budget { ticks: 0, work: 0 });
+        let mut copy = unchanged();
+        if !statement.run_on(&mut copy) {
             return false;
         }
         if self.fault_count(copy.view()) >= self.fault_count(self.view) {
-            return keeps_leader(self.view.fork()) == Some(false)
-                && keeps_leader(copy) == Some(true);
+            return keeps_leader(unchanged()) == Some(false) && keeps_leader(copy) == Some(true);
         }
         // Standard Raft copes with any server that returns, and letting one catch up on the copy can take long.
         let is_harmless = self.is_standard_raft()
             && self.disturbance().is_none()
             && !self.view.network().has_latency();
-        is_harmless
-            || keeps_leader(copy) != Some(false)
-            || keeps_leader(self.view.fork()) != Some(true)
+        is_harmless || keeps_leader(copy) != Some(false) || keeps_leader(unchanged()) != Some(true)
     }
 
     /// Counts the faults of the present members in `view`, and of the links between them. An outsider is a fault while it
@@ -129,22 +129,20 @@ fn link_fault_count(view: ClusterView<'_>, from: NodeId, receivers: NodeSet) -> 
 
 /// Whether some leader commits a write, and lasts for several election timeouts. `None` if finding out takes too
 /// long.
-fn keeps_leader(mut copy: Cluster) -> Option<bool> {
+fn keeps_leader(mut copy: TrialRun) -> Option<bool> {
     let ticks = Lookahead::new(copy.view()).horizon_ticks();
     let work = |view: ClusterView<'_>| {
         view.work() + ENTRY_WORK * view.nodes().map(|it| it.log().last_index().0).sum::<u64>()
     };
     let work_max = work(copy.view()) + WORK_MAX;
-    let mut buffer = EventBuffer::default();
     // One write per attempt shows as much as a load, and costs less.
-    copy.act(&Action::Load(None), &mut buffer).ok()?;
+    copy.act(&Action::Load(None));
     for attempt in 0..ATTEMPTS_MAX {
         let leader = copy.view().leader().and_then(|id| copy.view().node(id));
         let start = leader.map(|it| (it.id(), it.hard_state().term, it.log().last_index()));
-        Suggestion::submit().run_on(&mut copy, &mut buffer);
-        for _ in 0..ticks {
-            buffer.clear();
-            copy.act(&Action::Tick(1), &mut buffer).ok()?;
+        Suggestion::submit().run_on(&mut copy);
+        copy.renew(Budget { ticks, work: u64::MAX });
+        while copy.tick() {
             if work(copy.view()) > work_max {
                 return (attempt >= ATTEMPTS_MIN).then_some(false);
             }

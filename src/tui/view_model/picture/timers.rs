@@ -1,12 +1,16 @@
 //! Builds the election timers and the leases of a picture: the ticks that each has left, and which runs out first.
 
 use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::node::Role;
+use crate::raft::node::{Event, Role};
 use crate::raft::transport::InFlight;
-use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
-use crate::sim::explain::facts::election::{next_timeouts, voters_to_ask_again};
+use crate::sim::cluster::trial_run::Budget;
+use crate::sim::cluster::{Fact, NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::explain::facts::election::voters_to_ask_again;
 use crate::tui::toolkit::picture::{Timer, TimerState};
 use crate::tui::view_model::{ServerStatus, View};
+
+/// The most server ticks and deliveries that a frame simulates to find the first timer.
+const WORK_MAX: u64 = 500;
 
 /// The election timers that are shown at one moment, in server order.
 pub(crate) struct TimerRace(Vec<(NodeId, Timer)>);
@@ -99,8 +103,15 @@ fn first_to_run_out(view: &View<'_>, timers: &[(NodeId, Timer)]) -> NodeSet {
 
     // Future messages may restart some timers. That depends on all network faults, so simulate a copy of the run.
     let longest = running().map(|(_, timer)| timer.ticks_left).max().unwrap_or(0);
-    let Some((ticks, timed_out)) = next_timeouts(view.cluster, longest) else {
-        return NodeSet::EMPTY;
-    };
-    timed_out.intersection(due_in(ticks))
+    let mut ahead = view.cluster.ahead(Budget { ticks: longest, work: WORK_MAX });
+    while ahead.tick() {
+        let campaigns = ahead.events().iter().filter(|event| {
+            matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
+        });
+        let timed_out: NodeSet = campaigns.filter_map(|event| event.node).collect();
+        if !timed_out.is_empty() {
+            return timed_out.intersection(due_in(ahead.view().now().0 - view.cluster.now().0));
+        }
+    }
+    NodeSet::EMPTY
 }

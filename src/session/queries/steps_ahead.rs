@@ -22,7 +22,7 @@ pub(super) enum StepAhead {
     Chaos,
 }
 
-pub(super) struct LookAhead {
+pub(super) struct StepsAhead {
     pub(super) run: Run,
     /// The argument of the `step` statement that takes the real run this far.
     pub(super) step_count: u64,
@@ -35,7 +35,7 @@ pub(super) struct LookAhead {
     buffer: EventBuffer,
 }
 
-impl LookAhead {
+impl StepsAhead {
     pub(super) fn new(mut run: Run, chaos: Option<Chaos>, steps_max: u64) -> Self {
         begin_steps(&mut run, steps_max);
         let start = run.view().now();
