@@ -77,8 +77,7 @@ impl RollCall {
     /// Counts a follower as present if its message confirms the round's index.
     pub fn on_message(&mut self, envelope: &Envelope) {
         if let Some(round) = &mut self.round
-            && let Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } =
-                &envelope.message
+            && let Some(reply) = envelope.message.as_append_reply()
             && let AppendOutcome::Accepted { match_index } = reply.outcome
             && envelope.term == round.term
             && match_index >= round.index

@@ -224,6 +224,24 @@ impl MessageKind {
 }
 
 impl Message {
+    /// The fields of an append or a heartbeat, whether or not it belongs to a round.
+    #[doc(hidden)]
+    pub fn as_append(&self) -> Option<&AppendEntries> {
+        match self {
+            Self::AppendEntries(append) | Self::RoundHeartbeat { append, .. } => Some(append),
+            _ => None,
+        }
+    }
+
+    /// The fields of a reply to what [`Self::as_append`] returns.
+    #[doc(hidden)]
+    pub fn as_append_reply(&self) -> Option<AppendEntriesReply> {
+        match self {
+            Self::AppendEntriesReply(reply) | Self::RoundReply { reply, .. } => Some(*reply),
+            _ => None,
+        }
+    }
+
     pub fn kind(&self) -> MessageKind {
         match self {
             Self::RequestVote(_) | Self::RequestVoteInTransfer(_) => MessageKind::Vote,

@@ -89,12 +89,7 @@ impl Outbound {
 
     /// Queues a message. `may_hold` allows delaying an append, because no commit depends on this peer's reply.
     pub fn push(&mut self, number: u64, envelope: Envelope, may_hold: bool, now: Instant) {
-        let entry_bytes = match &envelope.message {
-            Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
-                Some(append.entries.payload_bytes())
-            }
-            _ => None,
-        };
+        let entry_bytes = envelope.message.as_append().map(|it| it.entries.payload_bytes());
         let previous_hold = if self.queue.is_empty() { Some(Hold::begin(now)) } else { self.hold };
         self.hold = None;
         if may_hold

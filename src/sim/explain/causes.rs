@@ -345,15 +345,8 @@ fn added_the_last_entry(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
 }
 
 fn decided_the_append(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
-    let Fact::Sent {
-        to: leader,
-        brief:
-            MessageSummary::AppendReply { outcome, .. } | MessageSummary::RoundReply { outcome, .. },
-        ..
-    } = event.fact
-    else {
-        return false;
-    };
+    let Fact::Sent { to: leader, brief, .. } = event.fact else { return false };
+    let Some(outcome) = brief.append_outcome() else { return false };
     is_by_same_node(earlier, event, |decision| match (*decision, outcome) {
         (
             Event::Acknowledged { to, match_index },

@@ -152,10 +152,7 @@ impl<'a> StepPreview<'a> {
 
     /// The append that arrives, heartbeats included.
     pub fn append(&self) -> Option<&'a AppendEntries> {
-        match self.message()? {
-            Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => Some(append),
-            _ => None,
-        }
+        self.message()?.as_append()
     }
 
     /// The `prevLogIndex` and `prevLogTerm` of the arriving append.
@@ -192,12 +189,7 @@ impl<'a> StepPreview<'a> {
 
     /// The index at which a peer rejected an append.
     pub fn rejected(&self) -> Index {
-        match self.message() {
-            Some(Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }) => {
-                reply.prev_index
-            }
-            _ => Index::ZERO,
-        }
+        self.message().and_then(Message::as_append_reply).map_or(Index::ZERO, |it| it.prev_index)
     }
 
     /// The entry that the leader commits or holds back in this step, and the tally of servers that have it.

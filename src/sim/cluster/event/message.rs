@@ -105,6 +105,14 @@ impl MessageSummary {
         }
     }
 
+    /// What the reply to an append or a heartbeat says, whether or not it belongs to a round.
+    pub(crate) fn append_outcome(self) -> Option<AppendOutcome> {
+        match self {
+            Self::AppendReply { outcome, .. } | Self::RoundReply { outcome, .. } => Some(outcome),
+            _ => None,
+        }
+    }
+
     pub fn kind(&self) -> MessageKind {
         match self {
             Self::Vote(_) | Self::VoteInTransfer(_) => MessageKind::Vote,

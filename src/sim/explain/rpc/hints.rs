@@ -10,12 +10,9 @@ use crate::sim::cluster::event::{Fact, MessageSummary};
 
 /// Describes the hint in the receiver's reply, if it can save the leader a round trip.
 pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option<RpcRow> {
-    let (MessageSummary::AppendReply { outcome, .. } | MessageSummary::RoundReply { outcome, .. }) =
-        reply
-    else {
+    let AppendOutcome::Refused { conflict_term, conflict_first } = reply.append_outcome()? else {
         return None;
     };
-    let AppendOutcome::Refused { conflict_term, conflict_first } = outcome else { return None };
     let rejected = delivery.find(|event| match event {
         Event::AppendRefused { prev, why, .. }
             if !matches!(why, AppendDenial::StaleTerm { .. }) =>
@@ -42,9 +39,7 @@ pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option
 /// unless `nextIndex` has changed again by then.
 pub(super) fn jump_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
     let envelope = delivery.envelope;
-    if let Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } =
-        &envelope.message
-    {
+    if let Some(append) = envelope.message.as_append() {
         let progress = delivery.step.after.node(envelope.from)?.progress(envelope.to)?;
         if progress.next_index != append.prev.index.next() {
             return None;

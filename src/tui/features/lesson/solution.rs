@@ -152,15 +152,12 @@ fn is_quiet(run: &Run) -> bool {
 /// Whether a message is a heartbeat, or a reply that tells the leader nothing new. Without pipelining, each follower has
 /// its own heartbeat timer, so such a reply may be in flight at every tick.
 fn is_idle_traffic(envelope: &Envelope, view: ClusterView<'_>) -> bool {
-    match &envelope.message {
-        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
-            view.node(envelope.to).is_some_and(|leader| {
-                let match_index = leader.match_index(envelope.from);
-                reply.outcome == AppendOutcome::Accepted { match_index }
-            })
-        }
-        message => message.kind() == MessageKind::Heartbeat,
-    }
+    let Some(reply) = envelope.message.as_append_reply() else {
+        return envelope.message.kind() == MessageKind::Heartbeat;
+    };
+    view.node(envelope.to).is_some_and(|leader| {
+        reply.outcome == AppendOutcome::Accepted { match_index: leader.match_index(envelope.from) }
+    })
 }
 
 /// The steps that advance the clock from one tick to another.

@@ -142,8 +142,8 @@ impl LogChecks {
     pub(super) fn of_message(view: &View<'_>, message: SubjectMessage<'_>) -> Option<Self> {
         let flight = message.flight;
         let leader = view.cluster.node(message.requester())?;
-        let check = match flight.envelope.message {
-            Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+        let check = match flight.envelope.message.as_append_reply() {
+            Some(reply) => {
                 let is_rejection = matches!(reply.outcome, AppendOutcome::Refused { .. });
                 let is_in_term = flight.envelope.term == leader.hard_state().term;
                 if !is_rejection || !is_in_term || !view.shows().may_show_verdict(flight) {
@@ -151,7 +151,7 @@ impl LogChecks {
                 }
                 check_of_reply(view, leader, flight, reply)?
             }
-            _ if message.has_arrived => {
+            None if message.has_arrived => {
                 let is_accepted = message.decisions().find_map(|decision| match decision {
                     Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. } => None,
                     Event::AppendRefused { .. } => Some(false),
@@ -161,7 +161,7 @@ impl LogChecks {
                 let check = LogCheck { is_done: true, ..check_of_append(view, leader, flight)? };
                 Some(check).filter(|check| check.prev_entry.is_match() == is_accepted)?
             }
-            _ => check_of_append(view, leader, flight).filter(|_| view.shows().next_check)?,
+            None => check_of_append(view, leader, flight).filter(|_| view.shows().next_check)?,
         };
         // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
         let pointers = Prose::topic(view).map(|text| text.pointers(view)).unwrap_or_default();
@@ -273,9 +273,7 @@ pub(crate) fn next_index_move(
         }
         _ => None,
     };
-    let (Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }) =
-        &message.flight.envelope.message
-    else {
+    let Some(append) = message.flight.envelope.message.as_append() else {
         return message.decisions().find_map(move_in).filter(is_in_effect);
     };
     let events = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
@@ -357,11 +355,7 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
 }
 
 fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> Option<LogCheck> {
-    let (Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }) =
-        &flight.envelope.message
-    else {
-        return None;
-    };
+    let append = flight.envelope.message.as_append()?;
     let follower = flight.envelope.to;
     let node = view.cluster.node(follower)?;
     // An append from a lower term is rejected without a look at the log.
