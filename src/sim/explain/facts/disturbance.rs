@@ -2,6 +2,7 @@
 //! cluster unreliable, so [`super::situation`] names the fault instead.
 
 use super::Facts;
+use super::blockers::Blocker;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
 use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
@@ -12,8 +13,8 @@ use std::fmt;
 #[derive(Clone, Copy)]
 pub(crate) enum Disturbance {
     SlowRoundTrip(SlowRoundTrip),
-    Paused(NodeId),
-    StoppedDisk(NodeId),
+    /// Never [`Blocker::Down`].
+    Blocked(Blocker),
     SlowClock(NodeId),
     FastClock(NodeId),
     ScheduledCrash(NodeId),
@@ -199,9 +200,10 @@ impl Facts<'_> {
 }
 
 fn disturbance_of(node: NodeView<'_>) -> Option<Disturbance> {
+    if let Some(blocker) = Blocker::of(node).find(|it| !matches!(it, Blocker::Down(_))) {
+        return Some(Disturbance::Blocked(blocker));
+    }
     let candidates = [
-        (node.is_paused(), Disturbance::Paused(node.id())),
-        (!node.syncs(), Disturbance::StoppedDisk(node.id())),
         (node.clock_rate() < NORMAL_CLOCK_RATE, Disturbance::SlowClock(node.id())),
         (node.clock_rate() > NORMAL_CLOCK_RATE, Disturbance::FastClock(node.id())),
         (node.scheduled_crash().is_some(), Disturbance::ScheduledCrash(node.id())),

@@ -4,10 +4,11 @@
 //! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 //!
 //! - Begin with [`Facts`], in this file. [`counts`], [`reach`], [`links`], [`latency`] and [`server_status`] add to it.
-//! - [`change`], [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
+//! - [`blockers`], [`change`], [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
 //! - [`situation`] sums it all up, and [`conclusions`] has the states at which a lecturer would stop.
 //! - [`log_tree`] and [`future`] need only the logs, so `exam` uses them too.
 
+pub(crate) mod blockers;
 pub(crate) mod change;
 pub(crate) mod conclusions;
 pub(crate) mod conflict;
@@ -402,29 +403,6 @@ impl<'a> Facts<'a> {
         Some((transfer.to, status, self.own_ticks(leader, transfer.left)))
     }
 
-    /// Describes what prevents `from` from getting a reply from `to`; `None` if nothing does.
-    pub fn out_of_reach(&self, from: NodeId, to: NodeId) -> Option<String> {
-        let damage = self.view.node(to).and_then(NodeView::damage);
-        let state = if self.reach.delivers(from, to) { "is not heard" } else { "is out of reach" };
-        Some(match self.reach.obstacle(from, to) {
-            Some(Obstacle::Down(node)) if damage.is_some() => {
-                format!("{node} is down, and its disk is damaged")
-            }
-            Some(Obstacle::Down(node)) => format!("{node} is down"),
-            Some(Obstacle::Paused(node)) => format!("{node} is {}", self.view.paused_word()),
-            Some(Obstacle::Cut(sender, receiver)) => {
-                format!("{to} {state}: the link {sender}▸{receiver} is cut")
-            }
-            Some(Obstacle::Lost(sender, receiver)) => {
-                format!("{to} {state}: messages from {sender} to {receiver} are dropped on purpose")
-            }
-            None if self.view.node(to).is_some_and(|node| !node.syncs()) => {
-                format!("{to}'s disk does not sync")
-            }
-            None => return None,
-        })
-    }
-
     /// Whether a follower's reply is in flight that would raise the leader's nextIndex for it.
     pub(crate) fn is_progress_in_flight(&self, leader: NodeView<'_>, follower: NodeId) -> bool {
         let Some(progress) = leader.progress(follower) else { return false };
@@ -449,9 +427,7 @@ pub(crate) fn makes_leader_stale(
 
 /// Whether a message acknowledges that its sender has `index` on disk.
 pub(super) fn acknowledges(message: &Message, index: Index) -> bool {
-    let (Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }) = message else {
-        return false;
-    };
+    let Some(reply) = message.as_append_reply() else { return false };
     matches!(reply.outcome, AppendOutcome::Accepted { match_index } if match_index >= index)
 }
 

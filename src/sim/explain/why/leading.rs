@@ -18,6 +18,7 @@ use crate::raft::transport::{Message, MessageKind};
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::claim::Claim;
+use crate::sim::explain::facts::blockers::Blocker;
 use crate::sim::explain::facts::election::{is_about_to_ask, voters_to_ask_again};
 use crate::sim::explain::facts::server_status::MemberStatus;
 use crate::sim::explain::wording::{describe, explain_in};
@@ -438,7 +439,7 @@ fn explain_prospects(
     let waits_for_disk =
         rules.is_on(RuleName::VoteSurvivesCrash) || rules.is_on(RuleName::TermSurvivesCrash);
     if waits_for_disk && !node.syncs() {
-        answer.add_reason(format!("{id}'s disk does not sync, so it cannot ask for votes"));
+        answer.add_reason(format!("{}, so it cannot ask for votes", Blocker::StoppedDisk(id)));
         return;
     }
     let mut replies = replies_to(cx.facts.view, node);
@@ -458,7 +459,7 @@ fn explain_prospects(
         let is_prevote = matches!(grant, Event::PrevoteGranted { .. });
         if waits_for_disk && cx.facts.view.node(voter).is_some_and(|voter_node| !voter_node.syncs())
         {
-            answer.add_reason(format!("{voter}'s disk does not sync, so it cannot vote"));
+            answer.add_reason(format!("{}, so it cannot vote", Blocker::StoppedDisk(voter)));
         } else if let Some(text) = describe_dropped(cx, vote_messages(id, voter, is_prevote)) {
             answer.add_reason(text);
         } else {

@@ -11,6 +11,7 @@ use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
+use crate::sim::explain::facts::blockers::Blocker;
 use crate::sim::explain::facts::server_status::TimerStatus;
 
 /// A livelocked election. The candidate keeps asking voters whose votes never reach it, and each request resets their
@@ -103,11 +104,8 @@ pub(super) fn add_election_obstacles(cx: &AnswerContext<'_>, answer: &mut Answer
     let candidate = stall.map_or_else(|| facts.best_reach().server(), |stall| stall.candidate);
     for node in facts.view.nodes().filter(|node| node.is_running()) {
         let id = node.id();
-        if !node.syncs() {
-            answer.add_reason(format!("{id}'s disk does not sync"));
-        }
-        if node.clock_rate() == 0 {
-            answer.add_reason(format!("{id}'s clock is stopped"));
+        for blocker in Blocker::of(node) {
+            answer.add_reason(blocker.to_string());
         }
         // If no server reaches a majority, one candidate's links are not the cause, so they are not listed.
         if id != candidate

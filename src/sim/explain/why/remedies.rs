@@ -9,6 +9,7 @@ use crate::sim::cluster::event::Setting;
 use crate::sim::cluster::trial_run::{Budget, TrialRun};
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
+use crate::sim::explain::facts::blockers::Blocker;
 
 /// How many leaders get the chance to last, budget permitting. The first attempt is often spent on an election.
 const ATTEMPTS_MIN: usize = 2;
@@ -53,24 +54,14 @@ impl Facts<'_> {
     /// The statement that ends a server's first fault; `None` if it has none, or should stay out of the cluster.
     pub(crate) fn remedy_for(&self, node: NodeView<'_>) -> Option<Suggestion> {
         let id = node.id();
-        let on_node = |action| Action::Node(NodeSelector::These(vec![id]), action);
-        let (statement, action) = match node.role() {
-            _ if self.is_removed(id) || self.has_discarded_addition(node) => return None,
-            // A server with a damaged disk cannot start.
-            None if node.damage().is_some() => return None,
-            // Without its votes and entries, it could give a majority to a leader that lacks committed ones.
-            None if node.has_lost_disk() && node.hard_state() == HardState::default() => {
-                return None;
-            }
-            None => (format!("restart {id}"), NodeAction::Restart),
-            _ if node.is_paused() => (format!("resume {id}"), NodeAction::Resume),
-            _ if !node.syncs() => (format!("sync {id} on"), NodeAction::Sync(true)),
-            _ if node.clock_rate() == 0 => {
-                (format!("clock {id} 1"), NodeAction::Clock(NORMAL_CLOCK_RATE))
-            }
-            _ => return None,
-        };
-        Some(Suggestion::new(statement, on_node(action)))
+        // Without its votes and entries, it could give a majority to a leader that lacks committed ones.
+        let has_forgotten = node.has_lost_disk() && node.hard_state() == HardState::default();
+        let must_stay_down = !node.is_up() && (node.damage().is_some() || has_forgotten);
+        if self.is_removed(id) || self.has_discarded_addition(node) || must_stay_down {
+            return None;
+        }
+        let (statement, action) = Blocker::of(node).next()?.remedy();
+        Some(Suggestion::new(statement, Action::Node(NodeSelector::These(vec![id]), action)))
     }
 
     /// Whether a copy is better off after a statement. A leader that lasts counts first, and then the number of faults.
@@ -99,8 +90,7 @@ impl Facts<'_> {
         let mut count = 0;
         for node in view.nodes() {
             if members.contains(node.id()) {
-                let faults = [!node.is_running(), !node.syncs(), node.clock_rate() == 0];
-                count += faults.into_iter().filter(|has_fault| *has_fault).count();
+                count += Blocker::of(node).count();
                 count += link_fault_count(view, node.id(), members);
             } else if outsiders.contains(node.id()) && node.is_up() {
                 count += 1;

@@ -15,6 +15,7 @@ use crate::raft::node::event::words::{count, entries, joined};
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::Facts;
+use crate::sim::explain::facts::blockers::Blocker;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
 use crate::sim::explain::facts::links::{FaultyLink, LinkFault, as_one_way, has_filtered_link};
@@ -393,7 +394,7 @@ fn describe_stall(
     let obstacle = if context.facts.view.node(voter)?.syncs() {
         format!("{voter}'s vote does not reach {candidate}")
     } else {
-        format!("{voter}'s disk does not sync")
+        Blocker::StoppedDisk(voter).to_string()
     };
     Some(vec![
         format!("{obstacle}, so {candidate} keeps asking."),
@@ -441,7 +442,7 @@ fn describe_disturbed(
                 let to = it.raft()?.transferring()?.to;
                 Some(format!("{} is handing its leadership to {to}.", it.id()))
             });
-            let leader = leader.or(reached.map(|it| format!("{} is paused.", it.server())));
+            let leader = leader.or(reached.map(|it| format!("{}.", Blocker::Paused(it.server()))));
             let removals =
                 context.facts.view.nodes().filter_map(|it| describe_removal(context.facts, it));
             let discarded = describe_discarded(context.facts).into_iter();
@@ -453,8 +454,7 @@ fn describe_disturbed(
                 .collect();
         }
         Disturbance::SlowRoundTrip(round_trip) => format!("A {round_trip}."),
-        Disturbance::Paused(id) => format!("{id} is paused."),
-        Disturbance::StoppedDisk(id) => format!("{id}'s disk does not sync."),
+        Disturbance::Blocked(blocker) => format!("{blocker}."),
         Disturbance::SlowClock(id) => format!("{id}'s clock falls behind."),
         Disturbance::FastClock(id) => format!("{id}'s clock runs fast."),
         Disturbance::ScheduledCrash(id) => format!("{id} is set to crash."),

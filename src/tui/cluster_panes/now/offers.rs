@@ -9,6 +9,7 @@ use crate::raft::log::wire::decode_command;
 use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, Request, RequestTarget};
+use crate::sim::explain::facts::blockers::Blocker;
 use crate::sim::explain::facts::conclusions::Rest;
 use crate::sim::explain::facts::conflict::Divergence;
 use crate::sim::explain::facts::disturbance::Disturbance;
@@ -230,7 +231,7 @@ fn actions<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             Disturbance::SlowRoundTrip(round_trip) => {
                 Vec::from(round_trip.remedies().map(|text| Offer::statement(&text)))
             }
-            Disturbance::Paused(_) => Vec::from_iter(resume(view)),
+            Disturbance::Blocked(Blocker::Paused(_)) => Vec::from_iter(resume(view)),
             Disturbance::FixedTimeout(_) | Disturbance::UnreliableNetwork
                 if view.facts.leader.is_none() =>
             {

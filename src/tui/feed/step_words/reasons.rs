@@ -12,6 +12,7 @@ use crate::sim::check::ViolationKind;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{Fact, Outcome};
+use crate::sim::explain::facts::blockers::Blocker;
 use crate::sim::explain::wording::removed::Deletion;
 use crate::sim::explain::wording::{explain_in, loss_reason, unanswered_reason};
 use crate::sim::explain::{Explanation, has_obvious_reason};
@@ -73,7 +74,7 @@ impl<'a> StepWords<'a> {
         if let Fact::Written { .. } = event.fact
             && let Some(server) = self.server_with_stalled_disk()
         {
-            return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
+            return Some(CitedReason::plain(format!("but {}", Blocker::StoppedDisk(server))));
         }
         let cited = |text| CitedReason::citing(text, main.explanation.section());
         match event.fact {

@@ -326,6 +326,9 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN is paused", |m, n| m.s(n[0]).paused),
     ("sN's disk does not sync", |m, n| m.s(n[0]).disk.stopped),
     ("sN's clock falls behind", |m, n| compare_clock(m, n[0]).is_lt()),
+    ("sN's clock is stopped", |m, n| {
+        m.run.view().node(NodeId(n[0])).map(NodeView::clock_rate) == Some(0)
+    }),
     ("sN's clock runs fast", |m, n| compare_clock(m, n[0]).is_gt()),
     ("sN is set to crash", |m, n| m.s(n[0]).armed.is_some()),
     ("sN has a fixed election timeout", |m, n| m.s(n[0]).forced_timeout.is_some()),

@@ -290,6 +290,7 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     // The other moves rarely restart a server whose snapshot is out of date.
     let restart = "restart all; tick 30; snapshot A; crash A; submit set x V; flush; restart A";
     assert_eq!(judge_run(0, PIPELINED, &[restart], &mut coverage), Ok(()));
+    assert_eq!(judge_run(0, PIPELINED, &["clock A 0; tick"], &mut coverage), Ok(()));
     let lines = RARE_MOMENTS.map(str::to_owned);
     wrong.extend(judge_play("cluster 7".to_owned(), &lines, &[now::check], &mut coverage).err());
     println!("{coverage}");
