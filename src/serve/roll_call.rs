@@ -6,7 +6,7 @@
 use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::config::majority_of;
 use crate::raft::node::RaftNode;
-use crate::raft::transport::{AppendOutcome, Envelope, Message};
+use crate::raft::transport::{AppendOutcome, Envelope};
 use std::time::{Duration, Instant};
 
 #[derive(Debug)]

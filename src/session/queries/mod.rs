@@ -11,4 +11,5 @@ pub(super) mod request_start;
 pub(crate) mod scenes;
 pub(super) mod steps_ahead;
 mod term_rise;
+mod trials;
 pub mod why;

@@ -281,3 +281,17 @@ pub fn wipe(area: Rect, buffer: &mut Buffer) {
         }
     }
 }
+
+/// The longest suffix of a text that fits into `width` columns.
+pub(crate) fn tail(text: &str, width: u16) -> &str {
+    let mut used_columns = 0_u16;
+    let mut start = text.len();
+    for (offset, _) in text.grapheme_indices(true).rev() {
+        used_columns = used_columns.saturating_add(columns(&text[offset..start]));
+        if used_columns > width {
+            break;
+        }
+        start = offset;
+    }
+    &text[start..]
+}

@@ -46,4 +46,6 @@ pub(crate) use pane_row::{Target, newest_or};
 pub(crate) use picture::status::ServerStatus;
 pub use view::View;
 pub(crate) use wording::words;
-pub(crate) use wording::{entry_text, latency, request_status, rpc_lines, shorten, web_page};
+pub(crate) use wording::{
+    entry_status, entry_text, keys, latency, request_status, rpc_lines, shorten, web_page,
+};

@@ -35,7 +35,7 @@ use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use crate::sim::cluster::settings::StartDoubt;
 use crate::sim::cluster::{ClusterView, NodeView};
-use reach::{Obstacle, Reach};
+use reach::Reach;
 use stores::StoreComparison;
 
 /// The cluster's committed log: everything that any server ever knew to be committed.

@@ -4,7 +4,7 @@ use super::{Delivery, Importance, RpcRow};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::event::{AppendDenial, words};
 use crate::raft::node::{Backtrack, Event};
-use crate::raft::transport::{AppendOutcome, Message};
+use crate::raft::transport::AppendOutcome;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Fact, MessageSummary};
 

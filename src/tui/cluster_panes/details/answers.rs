@@ -10,6 +10,7 @@ use crate::sim::play::names::node_word;
 use crate::tui::features::causes::state::Subject;
 use crate::tui::state::Mode;
 use crate::tui::view_model::keymap::{BindingId, KeyBinding};
+use crate::tui::view_model::keys::{key_sequence, keys_for_server};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::{View, words};
 
@@ -95,11 +96,11 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     if binding.is(BindingId::Tick) && view.simulation.outlook().repeated_action().is_some() {
         // The key alone would repeat that action.
         let fork = view.keymap.binding(BindingId::Fork);
-        return Some(words::key_sequence([fork.shown(), binding.shown()]));
+        return Some(key_sequence([fork.shown(), binding.shown()]));
     }
     match server_to_select(&words, view) {
         None => Some(binding.shown()),
-        Some(server @ NodeId(1..=9)) => Some(words::keys_for_server(view, server, binding)),
+        Some(server @ NodeId(1..=9)) => Some(keys_for_server(view, server, binding)),
         Some(_) => None,
     }
 }

@@ -19,6 +19,7 @@ use crate::sim::explain::wording::OnCopy;
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::feed::step_words::StepWords;
 use crate::tui::state::Pane;
+use crate::tui::view_model::entry_status::entry_sentence;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
 use crate::tui::view_model::store_keys::{Exclusion, Keys};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, request_status, shorten, words};
@@ -86,7 +87,7 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
             "this command or a later one was already applied",
         );
     }
-    sheet.text("").text(words::entry_sentence(view, entry, &view.facts.fate(node, entry).long));
+    sheet.text("").text(entry_sentence(view, entry, &view.facts.fate(node, entry).long));
     add_client_request(view, LogPosition { index, term }, &mut sheet);
     add_index_on_every_server(view, index, &mut sheet);
     Some(sheet)

@@ -6,7 +6,8 @@ use crate::tui::toolkit::pen::Pen;
 use crate::tui::toolkit::picture::{
     ClientRequest, Compared, Comparison, Picture, RequestState, paint,
 };
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::View;
+use crate::tui::view_model::entry_status::selected_entry_text;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -15,7 +16,7 @@ const MARGINS: u16 = 2;
 pub(super) fn draw(view: &View<'_>, picture: &Picture<'_>, area: Rect, buffer: &mut Buffer) {
     let width = area.width.saturating_sub(MARGINS);
     let caption = if view.ui.selection.is_on_entry() && view.shows().explanations {
-        Some(words::selected_entry_text(view, width))
+        Some(selected_entry_text(view, width))
     } else {
         let comparison = if picture.requests.iter().all(is_finished) {
             picture.comparison.as_ref()

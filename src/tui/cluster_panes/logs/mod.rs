@@ -26,10 +26,11 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::picture::placed::{Part, Placed, PlacedEntry};
 use crate::tui::toolkit::picture::{Content, Picture, fit, paint};
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::entry_status::selected_entry_text;
 use crate::tui::view_model::entry_text::content_text;
 use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::view_model::picture::Scope;
-use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, newest_or, words};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, newest_or};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use zoomed::ZoomedLogs;
@@ -139,7 +140,7 @@ fn draw(view: &View<'_>, layout: &Layout, area: Rect, is_focused: bool, buffer: 
     if is_zoomed(view.ui) {
         draw_status_alone(view, layout, buffer);
         let text = if view.ui.selection.is_on_entry() && view.shows().viewpoint.is_none() {
-            words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
+            selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
         } else {
             "Up and Down scroll, z returns".to_owned()
         };

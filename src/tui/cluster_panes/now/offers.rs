@@ -21,9 +21,10 @@ use crate::sim::play::print::statement_text;
 use crate::tui::cluster_panes::logs;
 use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
+use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, server_to_restart};
 use crate::tui::view_model::keymap::{BindingId, topmost_binding};
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::keys::{digit_to_select, key_sequence};
 use ratatui::text::{Line, Span};
 
 pub(crate) const ZOOM_LABEL: &str = "full logs";
@@ -67,7 +68,7 @@ impl Offer {
 
     /// One of the [`remedies`] as part of a sentence: `2 then r restarts s2`.
     pub(crate) fn as_clause(&self, view: &View<'_>) -> String {
-        let keys = words::key_sequence(self.keys(view).into_iter().map(name));
+        let keys = key_sequence(self.keys(view).into_iter().map(name));
         match self.binding {
             BindingId::CommandPrompt => format!("`{keys}{}` ends a fault", self.label),
             _ => format!("{keys} {}", self.label.replacen(' ', "s ", 1)),
@@ -80,7 +81,7 @@ impl Offer {
             // The digit is needed to move the focus.
             Some(server) if self.is_zoom() => Some(server.0.to_string()),
             Some(server) if self.needs_no_selection(view, server) => None,
-            server => server.and_then(|server| words::digit_to_select(view, server)),
+            server => server.and_then(|server| digit_to_select(view, server)),
         };
         let mut keys: Vec<_> = digit.unwrap_or_default().chars().map(Key::char).collect();
         keys.push(view.keymap.key(self.binding));
@@ -105,7 +106,7 @@ impl Offer {
 
     /// The keys, such as `[2 then x]`. The brackets keep them recognisable as keys in plain text.
     pub(super) fn keycap(&self, view: &View<'_>) -> String {
-        format!("[{}]", words::key_sequence(self.keys(view).into_iter().map(name)))
+        format!("[{}]", key_sequence(self.keys(view).into_iter().map(name)))
     }
 
     /// The offer as the caption of a heading.

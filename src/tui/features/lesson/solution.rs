@@ -6,7 +6,7 @@
 use crate::raft::command::Command;
 use crate::raft::ids::NodeId;
 use crate::raft::node::{ChangeKind, Role};
-use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
+use crate::raft::transport::{AppendOutcome, Envelope, MessageKind};
 use crate::session::Simulation;
 use crate::sim::cluster::action::{
     Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,

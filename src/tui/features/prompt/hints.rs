@@ -12,8 +12,8 @@ use crate::sim::play::{ParseError, typed_server};
 use crate::tui::features::{help, menu};
 use crate::tui::parsers::{client, first_word};
 use crate::tui::state::App;
+use crate::tui::view_model::keys::keys_for_server;
 use crate::tui::view_model::window_verbs;
-use crate::tui::view_model::words::keys_for_server;
 
 /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
 pub(super) fn suggest_key(app: &App, line: &str) -> Option<String> {

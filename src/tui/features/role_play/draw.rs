@@ -6,6 +6,7 @@ use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::keys::keys_for_server;
 use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
 
@@ -44,7 +45,7 @@ pub(crate) fn between_questions(view: &View<'_>) -> Option<Sheet> {
     let label = "see all servers again";
     rows.push(SheetRow::KeyHint { key: view.keymap.key(BindingId::Close), label, is_next: false });
     if let Some(peer) = view.cluster.nodes().map(NodeView::id).find(|id| *id != server) {
-        let keys = words::keys_for_server(view, peer, view.keymap.binding(BindingId::Crash));
+        let keys = keys_for_server(view, peer, view.keymap.binding(BindingId::Crash));
         rows.push(SheetRow::blank());
         rows.push(SheetRow::Text(format!(
             "If nothing happens for a while, press a to start a client, or {keys} to crash {peer}."

@@ -3,25 +3,21 @@
 //! Everything is read from the messages and the two logs, so going back in time works. A picture has the checks as
 //! a [`Comparison`].
 
+use super::next_index::next_index_move;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::AppendDenial;
-use crate::raft::node::event::words::entries;
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::{AppendEntriesReply, AppendOutcome, InFlight, Message, MessageNumber};
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::event::Fact;
 use crate::sim::explain::facts::conclusions::Rest;
 use crate::sim::explain::facts::topics::Topic;
 use crate::sim::play::pointing::Pointer;
-use crate::tui::toolkit::picture::{Check, Compared, Comparison, NextIndexMove, PrevEntry};
+use crate::tui::toolkit::picture::{Check, Compared, Comparison, PrevEntry};
 use crate::tui::view_model::View;
 use crate::tui::view_model::prose::Prose;
 use crate::tui::view_model::subject::SubjectMessage;
 use std::collections::BTreeMap;
-
-/// The most events that are searched for a move of nextIndex, so that a frame stays quick.
-const EVENTS_SEARCHED_MAX: usize = 2000;
 
 /// The checks that are under way between one leader and its followers. There is at least one.
 pub(crate) struct LogChecks {
@@ -223,93 +219,10 @@ impl LogChecks {
         self.of_follower(node).is_some()
     }
 
-    /// What the leader will do about a follower's rejection of the append after `prev`, if that reply is in flight.
-    pub(crate) fn describe_next_attempt(
-        &self,
-        view: &View<'_>,
-        follower: NodeId,
-        prev: LogPosition,
-    ) -> Option<String> {
-        let check =
-            self.of_follower(follower).filter(|check| check.prev == prev && check.is_done)?;
-        let events = view.simulation.explainer().if_delivered(check.message);
-        let leader = self.leader;
-        // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
-        if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {
-            return Some(format!("{leader} will send its snapshot if it hears this"));
-        }
-        let next_index = events.iter().find_map(|event| match event.fact {
-            Fact::Node(Event::BackedOff { from, to, .. }) if to < from => Some(to),
-            _ => None,
-        })?;
-        let plan = format!("{leader} will {} if it hears this", describe_attempt(next_index));
-        if next_index == prev.index {
-            return Some(plan);
-        }
-        let unchecked = entries(next_index, prev.index.prev());
-        Some(format!("{plan}; a hint in the reply lets it jump back past {unchecked}"))
-    }
-}
-
-/// The move of nextIndex that the frame's message shows: the rejection that causes it, or the append that follows it.
-/// `None` if nextIndex has changed again since.
-pub(crate) fn next_index_move(
-    view: &View<'_>,
-    leader: NodeId,
-    follower: NodeId,
-) -> Option<NextIndexMove> {
-    let message = view.subject_message()?;
-    if view.subject()?.request_link() != Some((leader, follower)) {
-        return None;
-    }
-    let next_index = view.cluster.node(leader)?.progress(follower)?.next_index;
-    let is_in_effect = |moved: &NextIndexMove| moved.to == next_index;
-    let move_in = |decision| match decision {
-        Event::BackedOff { peer, from, to, .. } if peer == follower && to < from => {
-            Some(NextIndexMove {
-                from: (!view.cluster.rules().is_pipelining()).then_some(from),
-                to,
-            })
-        }
-        _ => None,
-    };
-    let Some(append) = message.flight.envelope.message.as_append() else {
-        return message.decisions().find_map(move_in).filter(is_in_effect);
-    };
-    let events = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
-    let of_leader =
-        events.filter(|event| event.node == Some(leader)).filter_map(|event| match event.fact {
-            Fact::Node(decision) => Some(decision),
-            _ => None,
-        });
-    let mut in_term = of_leader.take_while(|decision| !matches!(decision, Event::Leader { .. }));
-    let is_current = message.flight.envelope.term == view.cluster.node(leader)?.hard_state().term;
-    in_term
-        .find_map(move_in)
-        .filter(is_in_effect)
-        .filter(|it| is_current && it.to == append.prev.index.next())
-}
-
-/// Says that the leader has already lowered `nextIndex` after a follower's rejection at `rejected`. `None` if it has
-/// not.
-pub(crate) fn describe_back_off(
-    view: &View<'_>,
-    leader: NodeId,
-    follower: NodeId,
-    rejected: Index,
-) -> Option<String> {
-    let progress = view.cluster.node(leader)?.progress(follower)?;
-    if !progress.is_probing() || progress.next_index > rejected {
-        return None;
-    }
-    Some(format!("{leader} has already gone back to {}", describe_attempt(progress.next_index)))
-}
-
-/// Describes the leader's next append for this `nextIndex`, such as `check #4`.
-fn describe_attempt(next_index: Index) -> String {
-    match next_index.prev() {
-        Index::ZERO => "start from #1".to_owned(),
-        index => format!("check #{index}"),
+    /// The reply in flight with which a follower reports its check of `prev`.
+    pub(crate) fn reply_to(&self, follower: NodeId, prev: LogPosition) -> Option<MessageNumber> {
+        let check = self.of_follower(follower)?;
+        (check.prev == prev && check.is_done).then_some(check.message)
     }
 }
 

@@ -10,6 +10,7 @@ mod given_logs;
 pub(crate) mod log_check;
 mod logs;
 mod network;
+mod next_index;
 mod notices;
 mod placing;
 mod requests;

@@ -1,16 +1,13 @@
 //! Gives [`crate::tui::feed`] what it needs of a frame to word rows and captions, and styles the captions.
 
 use super::words;
-use crate::raft::ids::NodeId;
-use crate::raft::log::LogPosition;
 use crate::session::milestones::Milestone;
 use crate::sim::history::Remark;
 use crate::sim::play::pointing::without_pointing;
 use crate::tui::feed::caption::{CaptionLine, caption};
 use crate::tui::feed::filter::FeedFilter;
-use crate::tui::feed::step_words::{RepairForecast, RowContext};
+use crate::tui::feed::step_words::RowContext;
 use crate::tui::view_model::View;
-use crate::tui::view_model::picture::log_check::describe_back_off;
 use crate::tui::view_model::sheet::SheetRow;
 use ratatui::style::Modifier;
 
@@ -53,14 +50,5 @@ impl View<'_> {
             rows.extend(text.lines().map(|line| SheetRow::Bright(words::escaped(line))));
         }
         rows
-    }
-}
-
-impl RepairForecast for View<'_> {
-    fn next_attempt(&self, leader: NodeId, follower: NodeId, prev: LogPosition) -> Option<String> {
-        self.repair_checks()
-            .filter(|checks| checks.leader == leader)
-            .and_then(|checks| checks.describe_next_attempt(self, follower, prev))
-            .or_else(|| describe_back_off(self, leader, follower, prev.index))
     }
 }

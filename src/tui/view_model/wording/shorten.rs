@@ -1,7 +1,6 @@
 //! Escapes keys, values and commands, and shortens them to a width. An ellipsis marks every cut, and what is left differs
 //! from every other key and value in the frame.
 
-use super::words;
 use crate::raft::command::{Command, key_text};
 use crate::raft::ids::Index;
 use crate::raft::text::TEXT_CHARS_MAX;
@@ -12,6 +11,7 @@ use crate::sim::explain::wording::client_texts::{
 };
 use crate::sim::explain::wording::names::cut_outside_numbers;
 use crate::tui::state::Pane;
+use crate::tui::toolkit::pen;
 use crate::tui::toolkit::pen::{cells, columns, fitting_len};
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
@@ -149,7 +149,7 @@ fn head(text: &str, width: usize) -> &str {
 }
 
 fn tail(text: &str, width: usize) -> &str {
-    let kept = words::tail(text, cells(width));
+    let kept = pen::tail(text, cells(width));
     // Drop a partial number, so that `120` is not shown as `…20`, unless nothing else would be left.
     let is_digit = |character: char| character.is_ascii_digit();
     if text[..text.len() - kept.len()].ends_with(is_digit) && !kept.chars().all(is_digit) {

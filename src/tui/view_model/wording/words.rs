@@ -1,16 +1,13 @@
-//! Text formatting shared by the panes: commands, entries, requests, and escaping and clipping of untrusted text.
+//! Short phrases that several panes share: requests, votes and groups of servers, escaped and capitalized.
 
 use super::shorten;
-use crate::raft::command::Command;
-use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::ids::{NodeId, NodeSet, Term};
+use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
-use crate::raft::log::{Entry, Payload};
 use crate::raft::node::Role;
 use crate::raft::node::rules::Rule;
-use crate::raft::snapshot::Snapshot;
 use crate::raft::text::visible;
 use crate::sim::check::Invariant;
-use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::clauses::request_with;
 use crate::sim::explain::wording::names;
@@ -20,29 +17,13 @@ use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::picture::Count;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::KeyBinding;
 use ratatui::text::{Line, Span};
-use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
 pub(crate) use crate::sim::explain::wording::names::{clipped, payload_in_brief, vote_nouns};
 
 /// The most columns of a request in a list.
 pub(crate) const REQUEST_WIDTH_MAX: u16 = 80;
-
-/// The longest suffix of a text that fits into `width` columns.
-pub(crate) fn tail(text: &str, width: u16) -> &str {
-    let mut used_columns = 0_u16;
-    let mut start = text.len();
-    for (offset, _) in text.grapheme_indices(true).rev() {
-        used_columns = used_columns.saturating_add(columns(&text[offset..start]));
-        if used_columns > width {
-            break;
-        }
-        start = offset;
-    }
-    &text[start..]
-}
 
 /// Escapes untrusted text.
 pub(crate) fn escaped(text: &str) -> String {
@@ -108,68 +89,6 @@ pub(crate) fn first_that_fits(texts: impl IntoIterator<Item = String>, width: u1
     last
 }
 
-/// Describes the entry under the log cursor in `width` columns: its command, and what it waits for.
-pub(crate) fn selected_entry_text(view: &View<'_>, width: u16) -> String {
-    let node = view.selected();
-    let index = view.chosen_index().unwrap_or(Index::FIRST);
-    let Some(entry) = node.log().entry(index) else {
-        return match node.snapshot().filter(|snapshot| index <= snapshot.last.index) {
-            Some(snapshot) => compacted_entry(view, node, snapshot, index, width),
-            None => format!("{} has no entry #{index}", node.id()),
-        };
-    };
-    let fate = view.facts.fate(node, entry);
-    let term = entry.term;
-    let bare = format!("#{index} t{term}: {}", fate.short);
-    let command_width = width.saturating_sub(columns(&bare) + 1).max(shorten::PAIR_WIDTH_MIN);
-    let command = match decode_command(entry.payload.as_bytes()) {
-        Ok(command) => shorten::command(view, command, command_width),
-        Err(_) => payload_in_brief(entry.payload),
-    };
-    first_that_fits(
-        [
-            entry_sentence(view, entry, &fate.long),
-            entry_sentence(view, entry, &fate.short),
-            format!("#{index} {command} t{term}: {}", fate.short),
-            bare,
-        ],
-        width,
-    )
-}
-
-/// How many of a snapshot's keys are searched to find the key that a compacted entry wrote.
-const KEYS_SEARCHED_MAX: usize = 10_000;
-
-/// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
-fn compacted_entry(
-    view: &View<'_>,
-    node: NodeView<'_>,
-    snapshot: &Snapshot,
-    index: Index,
-    width: u16,
-) -> String {
-    let start = format!("#{index} is in {}'s snapshot up to #{}, ", node.id(), snapshot.last.index);
-    let mut store_entries = snapshot.store.iter().take(KEYS_SEARCHED_MAX);
-    let fate = match store_entries.find(|(_, entry)| entry.set_by == index) {
-        Some((key, entry)) => {
-            let command = Command::Set { key, value: &entry.value };
-            let width = width.saturating_sub(columns(&start) + columns("which has its "));
-            let width = width.max(shorten::PAIR_WIDTH_MIN);
-            format!("which has its {}", shorten::command(view, command, width))
-        }
-        None if snapshot.store.iter().len() <= KEYS_SEARCHED_MAX => {
-            "and has been overwritten, or set nothing".to_owned()
-        }
-        None => "with many others".to_owned(),
-    };
-    start + &fate
-}
-
-/// An entry as a whole sentence: `#13 set x=7, term 4: on s3; 2 more disks needed for a majority`.
-pub(crate) fn entry_sentence(view: &View<'_>, entry: Entry<'_>, fate: &str) -> String {
-    format!("#{} {}, term {}: {fate}", entry.index, payload(view, entry.payload), entry.term)
-}
-
 /// `2 of 5 votes`, or just `2 votes` if the total is hidden. `role` is that of the server that collects them.
 pub(crate) fn votes(votes: Count, role: Option<Role>) -> String {
     let (singular, plural) = names::vote_nouns_in(role);
@@ -203,21 +122,6 @@ pub(crate) fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let digits = |group: &NodeSet| group.iter().map(|node| node.0.to_string()).collect();
     let texts: Vec<String> = groups.iter().map(digits).collect();
     texts.join(&theme.signs.split.to_string())
-}
-
-/// Keys that are pressed one after another: `2 then c`.
-pub(crate) fn key_sequence<T: ToString>(keys: impl IntoIterator<Item = T>) -> String {
-    keys.into_iter().map(|key| key.to_string()).collect::<Vec<_>>().join(" then ")
-}
-
-/// The digit that selects a server, or `None` if it is already selected.
-pub(crate) fn digit_to_select(view: &View<'_>, server: NodeId) -> Option<String> {
-    (!view.is_selected(server)).then(|| server.0.to_string())
-}
-
-/// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
-pub(crate) fn keys_for_server(view: &View<'_>, server: NodeId, binding: &KeyBinding) -> String {
-    key_sequence(digit_to_select(view, server).into_iter().chain([binding.shown()]))
 }
 
 /// Groups the servers that have equal values, so that they can share a text. Keeps the order of first appearance.

@@ -4,8 +4,9 @@ use super::urgency::server_to_follow;
 use crate::sim::play::statement::ANSWER_LETTERS;
 use crate::tui::toolkit::input::{Key, name};
 use crate::tui::toolkit::pen::columns;
+use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::{BindingId, KeyBinding};
-use crate::tui::view_model::{View, words};
+use crate::tui::view_model::keys::{digit_to_select, keys_for_server};
 
 /// A footer hint for one key, or for a group of related keys.
 pub(super) struct KeyHint {
@@ -49,9 +50,9 @@ impl KeyHint {
     /// Adds the server that is worth following, and its digit unless it is selected: `3 then J follow s3`.
     pub(super) fn following(self, view: &View<'_>) -> Self {
         let server = server_to_follow(view).unwrap_or(view.selected().id());
-        let digit = words::digit_to_select(view, server);
+        let digit = digit_to_select(view, server);
         Self {
-            keys: words::keys_for_server(view, server, self.binding),
+            keys: keys_for_server(view, server, self.binding),
             label: format!("{} {server}", self.label),
             selecting_key: digit.and_then(|digit| digit.chars().next()).map(Key::char),
             ..self
