@@ -20,7 +20,7 @@
 //!
 //! - A *play* is a script. Its *texts* are the statements that show prose: `note`, `ask`, `answer` and `goal`.
 //! - The history is a tree of steps. A *moment* is a point in that tree, and a *path* leads from the start to a moment.
-//! - The *story* is the path that the open play takes. The user *leaves* it by acting on the cluster.
+//! - The *playhead* is how far the open play has run. The user *leaves* the play by acting on the cluster.
 //!
 //! # Inside
 //!
@@ -29,7 +29,7 @@
 //! | where | job |
 //! |---|---|
 //! | `course/` | built-in plays, practice problems, progress and grading |
-//! | `parts/` | the state: history and feed, pending work, story, student, chaos, session file |
+//! | `parts/` | the state: history and feed, pending work, playhead, student, chaos, session file |
 //! | `queries/` | views that borrow the parts, and can change nothing |
 //! | `simulation/` | the whole, and its commands: queuing, working, time travel, turning pages, opening |
 //! | the rest | clients, which use `Simulation` through its methods: saved runs, hand-ins, slides |

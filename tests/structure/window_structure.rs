@@ -34,7 +34,7 @@ const QUESTIONS_ABOUT_TEACHING: [&str; 22] = [
     "is_question_next",
     "is_answer_pending",
     "is_at_text",
-    "prose::",
+    "page_text::",
 ];
 
 #[test]
@@ -195,7 +195,7 @@ fn the_cluster_panes_ask_nothing_about_teaching() {
     }
 }
 
-/// Features may show a play's texts, or pass them to `prose.rs`. All other code gets only that file's answers.
+/// Features may show a play's texts, or pass them to `page_text.rs`. All other code gets only that file's answers.
 #[test]
 fn one_file_reads_the_prose_of_a_play() {
     let files_with = |calls: &[&str]| {
@@ -210,7 +210,7 @@ fn one_file_reads_the_prose_of_a_play() {
         ".text_around_question(",
         ".past_notes(",
     ];
-    assert_eq!(Vec::from_iter(files_with(&for_keywords)), ["view_model/prose.rs"]);
+    assert_eq!(Vec::from_iter(files_with(&for_keywords)), ["view_model/page_text.rs"]);
     assert_eq!(
         Vec::from_iter(files_with(&[".pages().text(", ".text_at(", ".what.words("])),
         [

@@ -8,7 +8,9 @@ use crate::cli::wrap::{padded, paragraph, width_of};
 use crate::cli::{given_logs, sources, values};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::text::visible;
-use crate::sim::exam::{Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
+use crate::sim::exam::{
+    Analysis, AnswerRow, Answers, FollowerRepair, Logs, Repair, Subject, Verdict,
+};
 use anyhow::{Context, Result, anyhow};
 use clap::{Args, ValueHint};
 use serde::Serialize;
@@ -187,7 +189,7 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
             out.line("");
             out.line(heading);
         }
-        let has_same_kind = |other: &&Row| {
+        let has_same_kind = |other: &&AnswerRow| {
             std::mem::discriminant(&other.subject) == std::mem::discriminant(&row.subject)
         };
         match rows.iter().filter(has_same_kind).map(|row| width_of(&row.label)).max() {
@@ -246,7 +248,7 @@ fn follower_json(repair: &FollowerRepair) -> Value {
 fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     let rows = answers.rows();
     let rows_in_state = answers.rows_in_state();
-    let winners = |rows: &[Row]| {
+    let winners = |rows: &[AnswerRow]| {
         let winners = rows.iter().filter_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server.to_string()),
             _ => None,

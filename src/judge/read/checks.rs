@@ -5,7 +5,7 @@
 //! Each check is a property of nearly every message in any Raft, even a buggy one. A failure counts only if the check
 //! involves a choice. Some wrong readings pass all checks, so the checks cannot be used to search for the right one.
 
-use super::fields::Source;
+use super::fields::MeaningSource;
 use super::reading::{Choice, Part, Reading, phrases};
 use super::spellings::TraceField::{
     self, Commit, Dest, Entries, Id, LastIndex, LastTerm, Match, PreVote, PrevIndex, PrevTerm,
@@ -163,7 +163,7 @@ impl Check {
             }
         }
         let is_strict = self == Self::AnswerIsClear
-            || tested.iter().any(|choice| choice.source == Source::CustomOverSpelling);
+            || tested.iter().any(|choice| choice.source == MeaningSource::CustomOverSpelling);
         if tested.is_empty() || !tally.refuses(is_strict) {
             return None;
         }

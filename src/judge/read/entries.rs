@@ -1,7 +1,7 @@
 //! Reads the entries of a request. A trace may give a list, its length, an object that wraps either, or a single entry.
 
 use super::TraceReader;
-use super::fields::{Fields, RawField, Source};
+use super::fields::{Fields, MeaningSource, RawField};
 use super::json::{Json, JsonExt};
 use super::libraries;
 use super::reading::Part;
@@ -19,7 +19,7 @@ impl TraceReader {
         // Reuse the key that held entries before: a long list may be written as its length, which is harder to
         // recognise.
         if let Some(raw) = fields.unknown.iter().find(|raw| Some(raw.key) == self.entries_key) {
-            fields.assign(Entries, *raw, Source::Words);
+            fields.assign(Entries, *raw, MeaningSource::Words);
             return;
         }
         let Some(object) = self.field_names.entries_object(fields) else {
@@ -31,7 +31,7 @@ impl TraceReader {
             self.field_names.best_match(fields, Entries, words::ENTRIES).filter(is_outside);
         let found = outside.or_else(|| self.entries_in(object, fields));
         if let Some(raw) = found {
-            fields.assign(Entries, raw, Source::Words);
+            fields.assign(Entries, raw, MeaningSource::Words);
             if !raw.value().items().is_empty() {
                 self.entries_key = Some(raw.key);
             }

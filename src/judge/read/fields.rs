@@ -32,7 +32,7 @@ impl<'j> RawField<'j> {
 
 /// How a field got its meaning.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Source {
+pub enum MeaningSource {
     /// By a known spelling.
     Spelling,
     /// By the words of its name.
@@ -48,7 +48,7 @@ pub enum Source {
 pub struct KnownField<'j> {
     /// If two fields have the same meaning, the one with the lower rank is used.
     pub rank: u8,
-    pub source: Source,
+    pub source: MeaningSource,
     /// The field's value. With `--field NAME:VALUE`, a boolean that says whether the value equals `VALUE`.
     pub value: &'j Json<'j>,
     pub raw: RawField<'j>,
@@ -101,8 +101,8 @@ impl<'j> Fields<'j> {
         };
         let wins = offered.rank < current.rank || (offered.rank == current.rank && wins_tie);
         let (mut winner, loser) = if wins { (offered, current) } else { (current, offered) };
-        if winner.source == Source::Custom && loser.source == Source::Spelling {
-            winner.source = Source::CustomOverSpelling;
+        if winner.source == MeaningSource::Custom && loser.source == MeaningSource::Spelling {
+            winner.source = MeaningSource::CustomOverSpelling;
         }
         self.known[field as usize] = Some(winner);
         if field != TraceField::Ignore {
@@ -111,7 +111,7 @@ impl<'j> Fields<'j> {
     }
 
     /// Gives a meaning to an unknown field. A `null` can stand for both an index and a term, so it also stays unknown.
-    pub fn assign(&mut self, field: TraceField, raw: RawField<'j>, source: Source) {
+    pub fn assign(&mut self, field: TraceField, raw: RawField<'j>, source: MeaningSource) {
         self.unassign(&[field]);
         if !matches!(raw.value(), Json::Null) {
             self.unknown.retain(|unknown| !std::ptr::eq(unknown.member, raw.member));

@@ -1,7 +1,7 @@
 //! Records a trace's *reading*: the meanings chosen for names without a known spelling. The reading is checked for
 //! plausibility, and printed under a verdict.
 
-use super::fields::{Fields, RawField, Source, sanitize_name};
+use super::fields::{Fields, MeaningSource, RawField, sanitize_name};
 use super::json::{Json, JsonExt};
 use super::spellings::{KeyHash, TraceField, TypeMeaning};
 use crate::judge::record::{ChoiceSet, RequestKind};
@@ -39,7 +39,7 @@ impl Part {
 pub struct Choice {
     pub part: Part,
     pub field: TraceField,
-    pub source: Source,
+    pub source: MeaningSource,
     subject: Subject,
     /// The description for the user, such as `index is prev_index`.
     text: String,
@@ -67,7 +67,7 @@ impl Reading {
         for field in used {
             let Some(known) = fields.known(*field) else { continue };
             // Skip `null`: it replaces an object, whose fields are recorded from the lines that have them.
-            if known.source != Source::Spelling && !matches!(known.value, Json::Null) {
+            if known.source != MeaningSource::Spelling && !matches!(known.value, Json::Null) {
                 let text = || format!("{} is {}", fields.path(known.raw), field.word());
                 self.record(part, *field, known.source, Subject::Key(known.raw.key), text);
             }
@@ -83,7 +83,7 @@ impl Reading {
         self.record(
             Part::Reply,
             TraceField::Success,
-            Source::Words,
+            MeaningSource::Words,
             Subject::Answer { key: raw.key, success },
             text,
         );
@@ -91,7 +91,9 @@ impl Reading {
 
     /// Records that a library's quirk is assumed. If the assumption is wrong, `field` is misread.
     pub fn record_quirk(&mut self, field: TraceField, text: &'static str) {
-        self.record(Part::Line, field, Source::Words, Subject::Quirk(text), || text.to_owned());
+        self.record(Part::Line, field, MeaningSource::Words, Subject::Quirk(text), || {
+            text.to_owned()
+        });
     }
 
     pub fn record_type(&mut self, word: &str, meaning: TypeMeaning) {
@@ -107,7 +109,7 @@ impl Reading {
         self.record(
             Part::Line,
             TraceField::Type,
-            Source::Custom,
+            MeaningSource::Custom,
             Subject::Type(word.to_owned()),
             text,
         );
@@ -117,7 +119,7 @@ impl Reading {
         &mut self,
         part: Part,
         field: TraceField,
-        source: Source,
+        source: MeaningSource,
         subject: Subject,
         text: impl FnOnce() -> String,
     ) {

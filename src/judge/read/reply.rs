@@ -1,7 +1,7 @@
 //! Reads a reply: whether it reports success (a *yes*), its term, and any numbers that may describe its sender's log.
 
 use super::TraceReader;
-use super::fields::{Fields, Source};
+use super::fields::{Fields, MeaningSource};
 use super::json::{Json, JsonExt};
 use super::libraries::{self, OpenraftReply};
 use super::message::{Link, MessageType};
@@ -119,12 +119,13 @@ impl TraceReader {
             && !fields.has(Reject)
             && let Some(flag) = self.field_names.success_flag(fields)
         {
-            fields.assign(Success, flag, Source::Words);
+            fields.assign(Success, flag, MeaningSource::Words);
         }
         // Prefer the success field. The reject field wins if it was guessed or given by `--field`, and the success
         // field was not.
-        let is_custom =
-            |field| fields.known(field).is_some_and(|known| known.source != Source::Spelling);
+        let is_custom = |field| {
+            fields.known(field).is_some_and(|known| known.source != MeaningSource::Spelling)
+        };
         let by_priority = if is_custom(Reject) && !is_custom(Success) {
             [Reject, Success]
         } else {

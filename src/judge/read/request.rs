@@ -1,7 +1,7 @@
 //! Reads the fields of a vote request, an append or a snapshot (Figure 2). A missing required field is an error.
 
 use super::TraceReader;
-use super::fields::{Fields, Source};
+use super::fields::{Fields, MeaningSource};
 use super::json::{Json, JsonExt};
 use super::libraries;
 use super::message::Link;
@@ -164,14 +164,14 @@ impl TraceReader {
         {
             // If there is both a `LastSnapshotIndex` and a `LastLogIndex`, the latter is the end of the leader's log.
             let is_log_end = fields.known(field).is_some_and(|known| {
-                known.source == Source::Spelling
+                known.source == MeaningSource::Spelling
                     && self.field_names.words(fields, known.raw).path & SNAPSHOT == 0
             });
             let snapshot_pattern = &patterns[..1];
             if is_log_end
                 && let Some(better) = self.field_names.best_match(fields, field, snapshot_pattern)
             {
-                fields.assign(field, better, Source::Words);
+                fields.assign(field, better, MeaningSource::Words);
             }
             self.field_names.fill_in(fields, field, patterns);
         }

@@ -1,7 +1,7 @@
 //! Maps the known spellings of a trace's keys to their meanings. Case and punctuation are ignored, and `--field` adds
 //! custom names.
 
-use super::fields::{Fields, KnownField, RawField, Source, sanitize_name};
+use super::fields::{Fields, KnownField, MeaningSource, RawField, sanitize_name};
 use super::json::{Json, JsonExt};
 use super::words::{NameWords, split};
 use crate::judge::recent::LookupMap;
@@ -476,12 +476,15 @@ impl FieldNames {
                     let value = self.apply_custom_flag(key, value);
                     fields.offer(
                         field,
-                        KnownField { rank: rank_offset, source: Source::Custom, value, raw },
+                        KnownField { rank: rank_offset, source: MeaningSource::Custom, value, raw },
                     );
                 }
                 Some((rank, field)) if can_hold(field, value) => {
                     let rank = rank + rank_offset;
-                    fields.offer(field, KnownField { rank, source: Source::Spelling, value, raw });
+                    fields.offer(
+                        field,
+                        KnownField { rank, source: MeaningSource::Spelling, value, raw },
+                    );
                 }
                 _ if value.members().is_empty() => fields.unknown.push(raw),
                 _ => self.gather(scope, value, Some(raw), fields),

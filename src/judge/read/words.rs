@@ -5,7 +5,7 @@
 //! [`super::checks`] then tests the choice. Values are checked only for their type, because different fields often hold
 //! similar numbers.
 
-use super::fields::{Fields, RawField, Source};
+use super::fields::{Fields, MeaningSource, RawField};
 use super::json::{Json, JsonExt};
 use super::spellings::{FieldNames, TraceField};
 
@@ -275,9 +275,9 @@ impl FieldNames {
         if let Some(custom) =
             fields.unknown.iter().copied().find(|unknown| self.has_custom_meaning(*unknown, field))
         {
-            fields.assign(field, custom, Source::Custom);
+            fields.assign(field, custom, MeaningSource::Custom);
         } else if let Some(best_match) = self.best_match(fields, field, patterns) {
-            fields.assign(field, best_match, Source::Words);
+            fields.assign(field, best_match, MeaningSource::Words);
         }
     }
 

@@ -8,7 +8,7 @@ use crate::raft::node::event::words::count;
 use crate::raft::server::server::replay;
 use crate::serve::Recording;
 use crate::serve::disk::folder::local_servers;
-use crate::serve::disk::stopped_folder::{Source, StoppedFolder};
+use crate::serve::disk::stopped_folder::{StoppedFolder, StoreSource};
 use crate::session::saved::saving::shell_word;
 use crate::sim::play::BUDGET;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 /// `chosen_keys` is the number of keys in that store, if it has been loaded.
 pub fn advice(
     damaged: &StoppedFolder,
-    chosen: Option<Source>,
+    chosen: Option<StoreSource>,
     chosen_keys: Option<u64>,
     progress: &mut Progress<'_>,
 ) -> Option<String> {

@@ -16,7 +16,7 @@ use crate::serve::Notice;
 use crate::serve::admin::{AdminError, to_failure, to_refusal};
 use crate::serve::advice::{BACK_UP_EACH, never_ran_message};
 use crate::serve::disk::backup_file::{Contents, Head};
-use crate::serve::disk::stopped_folder::{LoadedStore, Source, StoppedFolder, Survey};
+use crate::serve::disk::stopped_folder::{LoadedStore, StoppedFolder, StoreSource, Survey};
 use anyhow::{Context, Result, bail, ensure};
 use std::path::{Path, PathBuf};
 
@@ -186,7 +186,7 @@ fn salvage<'a>(
 /// or knows to be committed. Stores cannot be compared at an entry that a snapshot has replaced.
 fn load_if_others_agree(
     winner: &Candidate<'_>,
-    source: Source,
+    source: StoreSource,
     candidates: &[Candidate<'_>],
     progress: &mut Progress<'_>,
 ) -> Result<LoadedStore> {
@@ -225,7 +225,7 @@ fn load_if_others_agree(
 fn best_log<'a, 'f>(
     candidates: &'a [Candidate<'f>],
     accept_damage: bool,
-) -> Option<(&'a Candidate<'f>, Source)> {
+) -> Option<(&'a Candidate<'f>, StoreSource)> {
     let eligible =
         candidates.iter().filter(|candidate| accept_damage || candidate.survey.damage.is_none());
     let sources = eligible.filter_map(|candidate| Some((candidate, candidate.survey.source?)));
@@ -279,7 +279,7 @@ impl Candidate<'_> {
 
     fn load(
         &self,
-        source: Source,
+        source: StoreSource,
         progress: &mut Progress<'_>,
         on_applied: impl FnMut(Index, &Store),
     ) -> Result<LoadedStore> {
@@ -306,8 +306,8 @@ impl Candidate<'_> {
 
     /// Returns advice on recovering this folder's store, if it was skipped only because it lacks keys. It may still
     /// hold far more than the store that was `chosen`.
-    fn alternative_to(&self, chosen: Source) -> Option<String> {
-        let Source { last, lacks_keys, .. } = self.survey.source?;
+    fn alternative_to(&self, chosen: StoreSource) -> Option<String> {
+        let StoreSource { last, lacks_keys, .. } = self.survey.source?;
         let is_ahead = last.recency() > chosen.last.recency();
         if !lacks_keys || !is_ahead {
             return None;

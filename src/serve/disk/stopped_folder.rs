@@ -41,7 +41,7 @@ pub struct StoppedFolder {
 #[derive(Debug, Default)]
 pub struct Survey {
     /// `None` if no store can be recovered.
-    pub source: Option<Source>,
+    pub source: Option<StoreSource>,
     /// A description of the damage that names the file.
     pub damage: Option<String>,
     /// The server's term.
@@ -60,7 +60,7 @@ impl Survey {
 
 /// The files that make up a store.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Source {
+pub struct StoreSource {
     pub last: LogPosition,
     snapshot: Option<SnapshotPoint>,
     /// The snapshot is damaged or missing, so the store lacks keys.
@@ -161,7 +161,7 @@ impl StoppedFolder {
     pub fn survey(&self) -> Result<Survey> {
         let log_path = self.log_path();
         let (contents, mut damage) = self.read_intact_part()?;
-        let mut source = Source::default();
+        let mut source = StoreSource::default();
         let mut log = RaftLog::default();
         let mut term = 0;
         if let Some(contents) = contents {
@@ -246,7 +246,7 @@ impl StoppedFolder {
     /// of the snapshot, and after each entry.
     pub fn load(
         &self,
-        source: Source,
+        source: StoreSource,
         on_read: impl FnMut(u64, u64) -> Result<()>,
         mut on_applied: impl FnMut(Index, &Store),
     ) -> Result<LoadedStore> {

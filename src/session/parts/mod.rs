@@ -9,5 +9,5 @@ pub(crate) mod following;
 pub(super) mod history;
 pub mod journal;
 pub(super) mod player;
-pub(super) mod story;
+pub(super) mod playhead;
 pub(super) mod student;

@@ -3,7 +3,7 @@
 //! [`crate::sim::play::lesson`] pairs questions with their answers, and goals with their hints and solutions.
 
 use super::finding::SearchResult;
-use super::story::Story;
+use super::playhead::Playhead;
 use crate::sim::cluster::Action;
 use crate::sim::history::{History, Moment};
 use std::collections::{BTreeMap, BTreeSet};
@@ -78,8 +78,8 @@ impl Student {
     }
 
     /// Replaces the guesses at a question. Returns `false` if the question has no such choices.
-    pub fn set_guesses(&mut self, story: &Story, question: usize, guesses: Guesses) -> bool {
-        let count = story.question(question).map_or(0, |question| question.choices.len());
+    pub fn set_guesses(&mut self, playhead: &Playhead, question: usize, guesses: Guesses) -> bool {
+        let count = playhead.question(question).map_or(0, |question| question.choices.len());
         let is_valid = guesses.last < count && guesses.first.is_none_or(|first| first < count);
         if is_valid {
             self.guesses.insert(question, guesses);

@@ -8,7 +8,7 @@ use crate::raft::node::RuleName;
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::MessageNumber;
 use crate::session::parts::finding::SearchResult;
-use crate::session::parts::story::Story;
+use crate::session::parts::playhead::Playhead;
 use crate::session::parts::student::{ClaimVerdict, Solution, Student, TaskSteps};
 use crate::sim::cluster::action::{MessageChoice, NodeSelector, Pick, Request};
 use crate::sim::cluster::{Action, EventBuffer, PlanStatus};
@@ -45,7 +45,7 @@ pub enum TaskState {
 
 /// A view of the current task, and of what the student has done in it on the current path.
 pub struct Attempt<'a> {
-    story: &'a Story,
+    playhead: &'a Playhead,
     history: &'a History,
     student: &'a Student,
     goal: usize,
@@ -60,15 +60,16 @@ impl<'a> Attempt<'a> {
         narrator: Narrator<'a>,
         student: &'a Student,
     ) -> Option<Self> {
-        let Narrator { story, history, .. } = narrator;
-        let goal = narrator.texts_before(story.position()).next()?;
-        let task = lesson::task(story.statements(), goal)?;
-        let has_begun = history.has_passed(story.moment_after(goal));
-        let is_students_turn = story.position() <= task.solution.start && !narrator.has_play_work();
+        let Narrator { playhead, history, .. } = narrator;
+        let goal = narrator.texts_before(playhead.position()).next()?;
+        let task = lesson::task(playhead.statements(), goal)?;
+        let has_begun = history.has_passed(playhead.moment_after(goal));
+        let is_students_turn =
+            playhead.position() <= task.solution.start && !narrator.has_play_work();
         if !has_begun || !is_students_turn {
             return None;
         }
-        Some(Self { story, history, student, goal, task, is_in_play: narrator.is_in_play() })
+        Some(Self { playhead, history, student, goal, task, is_in_play: narrator.is_in_play() })
     }
 
     /// The index of the task's goal among the play's statements.
@@ -78,7 +79,7 @@ impl<'a> Attempt<'a> {
 
     /// The moment at which the task began.
     pub(crate) fn start(&self) -> Moment {
-        self.story.moment_after(self.goal)
+        self.playhead.moment_after(self.goal)
     }
 
     pub(crate) fn has_solution(&self) -> bool {
@@ -87,13 +88,13 @@ impl<'a> Attempt<'a> {
 
     /// The student's steps up to now.
     pub(in crate::session) fn steps_so_far(&self) -> Solution {
-        let statements = self.story.statements();
+        let statements = self.playhead.statements();
         let own_solution = |goal| {
             let task = lesson::task(statements, goal).filter(|task| task.solution.is_empty())?;
             // The `reset counters` after the task takes one step.
-            let after = self.story.moment_after(task.solution.end);
+            let after = self.playhead.moment_after(task.solution.end);
             let end = Moment { steps: after.steps - 1, ..after };
-            let start = self.story.moment_after(goal).steps;
+            let start = self.playhead.moment_after(goal).steps;
             Some(TaskSteps { goal, start, end, is_solved: true })
         };
         Solution {
@@ -118,8 +119,8 @@ impl<'a> Attempt<'a> {
     }
 
     pub(crate) fn is_last_task(&self) -> bool {
-        let mut texts = self.story.text_indexes().iter().copied();
-        texts.rfind(|index| self.story.statements()[*index].what.is_goal()) == Some(self.goal)
+        let mut texts = self.playhead.text_indexes().iter().copied();
+        texts.rfind(|index| self.playhead.statements()[*index].what.is_goal()) == Some(self.goal)
     }
 
     /// How far the student is; `None` if the goal holds, but no step has recorded that yet.
@@ -135,7 +136,7 @@ impl<'a> Attempt<'a> {
             return Some(TaskState::NotYet(String::new()));
         }
         let missing =
-            match lesson::first_unmet_need(self.story.statements(), self.goal, current_run) {
+            match lesson::first_unmet_need(self.playhead.statements(), self.goal, current_run) {
                 Some(text) => text.to_owned(),
                 None => unmet.in_task(current_run.view()),
             };
@@ -258,8 +259,8 @@ impl<'a> Attempt<'a> {
         if !self.is_at_goal() {
             return None;
         }
-        let statements = self.story.statements();
-        let text = *self.story.text_indexes().iter().find(|index| **index >= task_end)?;
+        let statements = self.playhead.statements();
+        let text = *self.playhead.text_indexes().iter().find(|index| **index >= task_end)?;
         if !matches!(statements[text].what, Instruction::Note(_)) {
             return None;
         }
@@ -355,7 +356,7 @@ impl<'a> Attempt<'a> {
 
     /// The actions of the model solution.
     pub(in crate::session) fn solution(&self) -> impl Iterator<Item = &Action> {
-        let statements = self.story.statements()[self.task.solution.clone()].iter();
+        let statements = self.playhead.statements()[self.task.solution.clone()].iter();
         statements.filter_map(|statement| match &statement.what {
             Instruction::Solve(instruction) => instruction.action(),
             _ => None,

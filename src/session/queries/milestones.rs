@@ -15,7 +15,7 @@ use crate::session::parts::feed::branches::Branches;
 use crate::session::parts::feed::key_events::rounds::{FinishedStep, Round};
 use crate::session::parts::feed::key_events::rule::LOOK_BACK_MAX;
 use crate::session::parts::history::ObservedHistory;
-use crate::session::parts::story::auto_narration::NarratedPage;
+use crate::session::parts::playhead::auto_narration::NarratedPage;
 use crate::sim::cluster::action::{Action, NodeAction};
 use crate::sim::cluster::event::Cause;
 use crate::sim::explain::facts::conclusions::Rest;

@@ -5,8 +5,8 @@ use crate::raft::node::Rules;
 use crate::session::course::lecture::{Chapter, chapters};
 use crate::session::parts::history::ObservedHistory;
 use crate::session::parts::player::{PlaybackLimit, Player};
-use crate::session::parts::story::Story;
-use crate::session::parts::story::auto_narration::SavedRun;
+use crate::session::parts::playhead::Playhead;
+use crate::session::parts::playhead::auto_narration::SavedRun;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -15,26 +15,26 @@ use crate::sim::play::condition::Condition;
 use crate::sim::play::lesson;
 use crate::sim::play::statement::{Instruction, Play, Statement};
 
-/// A view of the story at the history's current moment. It knows nothing of the student.
+/// A view of the open play at the history's current moment. It knows nothing of the student.
 #[derive(Clone, Copy)]
 pub struct Narrator<'a> {
-    pub(super) story: &'a Story,
+    pub(super) playhead: &'a Playhead,
     pub(super) history: &'a ObservedHistory,
     pub(super) player: &'a Player,
 }
 
 impl<'a> Narrator<'a> {
     pub(in crate::session) fn new(
-        story: &'a Story,
+        playhead: &'a Playhead,
         history: &'a ObservedHistory,
         player: &'a Player,
     ) -> Self {
-        Self { story, history, player }
+        Self { playhead, history, player }
     }
 
     /// The statements of the open play, if there is one.
     pub(in crate::session) fn statements(self) -> &'a [Statement] {
-        self.story.statements()
+        self.playhead.statements()
     }
 
     fn rules(self) -> Rules {
@@ -43,7 +43,7 @@ impl<'a> Narrator<'a> {
 
     /// The play's next statement that applies under the current rules.
     pub fn next_statement(self) -> Option<&'a Statement> {
-        self.story.next_statement(self.rules()).map(|(_, next)| next)
+        self.playhead.next_statement(self.rules()).map(|(_, next)| next)
     }
 
     /// Whether the play is running, or a single statement of it is queued.
@@ -53,8 +53,10 @@ impl<'a> Narrator<'a> {
 
     /// The last moment that the play's path and the current path have in common.
     pub(in crate::session) fn fork_moment(self) -> Moment {
-        let play_moment = self.story.current_play_moment();
-        let Some(next) = self.story.moment(self.story.position() + 1) else { return play_moment };
+        let play_moment = self.playhead.current_play_moment();
+        let Some(next) = self.playhead.moment(self.playhead.position() + 1) else {
+            return play_moment;
+        };
         let here = self.history.here();
         // The user may have left in the middle of the next statement.
         let shared_steps = self.history.tree().shared(next.branch, here.branch);
@@ -64,7 +66,7 @@ impl<'a> Narrator<'a> {
 
     /// Whether the cluster is exactly as the play left it.
     pub(crate) fn is_in_play(self) -> bool {
-        self.story.play().is_some() && self.history.is_at(self.story.current_play_moment())
+        self.playhead.play().is_some() && self.history.is_at(self.playhead.current_play_moment())
     }
 
     /// Whether the play has a next statement, and the cluster is as that statement expects it.
@@ -75,7 +77,7 @@ impl<'a> Narrator<'a> {
     /// Whether the path ahead of the current moment is the play's.
     pub(in crate::session) fn is_play_ahead(self) -> bool {
         let here = self.history.here();
-        self.story.path().iter().any(|moment| {
+        self.playhead.path().iter().any(|moment| {
             moment.steps > here.steps && self.history.tree().passes(here.branch, *moment)
         })
     }
@@ -89,33 +91,33 @@ impl<'a> Narrator<'a> {
 
     /// The text at this index, if it applies under the current rules.
     pub fn text_at(self, index: usize) -> Option<&'a str> {
-        Some(self.story.statements().get(index)?.what.under(self.rules())?.words()?)
+        Some(self.playhead.statements().get(index)?.what.under(self.rules())?.words()?)
     }
 
     /// The indexes of the texts before `position`, last first; with `usize::MAX`, of all texts.
     pub(in crate::session) fn texts_before(self, position: usize) -> impl Iterator<Item = usize> {
-        let (before, _) = self.story.texts_around(position);
+        let (before, _) = self.playhead.texts_around(position);
         before.iter().rev().copied().filter(move |index| self.text_at(*index).is_some())
     }
 
     /// The texts that the play has passed, last first, without its questions.
     pub(crate) fn past_notes(self) -> impl Iterator<Item = &'a str> {
-        let statements = self.story.statements();
-        self.texts_before(self.story.position())
+        let statements = self.playhead.statements();
+        self.texts_before(self.playhead.position())
             .filter(move |index| !matches!(statements[*index].what, Instruction::Ask(_)))
             .filter_map(move |index| self.text_at(index))
     }
 
     /// The index of the next text.
     pub(in crate::session) fn next_text(self) -> Option<usize> {
-        let (_, ahead) = self.story.texts_around(self.story.position());
+        let (_, ahead) = self.playhead.texts_around(self.playhead.position());
         ahead.iter().copied().find(|index| self.text_at(*index).is_some())
     }
 
     /// Whether the rest of the play has another text, and expects all these violations.
     pub(in crate::session) fn expects_violations(self, violations: &[Violation]) -> bool {
         let mut expected = Vec::new();
-        for statement in self.story.statements().iter().skip(self.story.position()) {
+        for statement in self.playhead.statements().iter().skip(self.playhead.position()) {
             if let Some(
                 Instruction::Expect(condition)
                 | Instruction::Until { condition, .. }
@@ -132,7 +134,7 @@ impl<'a> Narrator<'a> {
     }
 
     pub fn has_texts(self) -> bool {
-        let has_introduction = self.story.play().is_some_and(|open| open.play.about.is_some());
+        let has_introduction = self.playhead.play().is_some_and(|open| open.play.about.is_some());
         has_introduction || self.texts_before(usize::MAX).next().is_some()
     }
 
@@ -143,27 +145,27 @@ impl<'a> Narrator<'a> {
 
     /// The index of the text that describes this moment.
     pub(in crate::session) fn current_text(self) -> Option<usize> {
-        let index = self.texts_before(self.story.position()).next()?;
-        let moment = self.story.moment(index)?;
+        let index = self.texts_before(self.playhead.position()).next()?;
+        let moment = self.playhead.moment(index)?;
         if self.is_in_play() && self.history.is_at(moment) { Some(index) } else { None }
     }
 
     pub(in crate::session) fn is_at_introduction(self) -> bool {
-        self.story.position() == 0 && self.has_texts() && self.is_in_play()
+        self.playhead.position() == 0 && self.has_texts() && self.is_in_play()
     }
 
     /// Whether a user who leaves the play can return to it: the play is unfinished, or is a lesson.
-    pub(in crate::session) fn can_return_to_story(self) -> bool {
+    pub(in crate::session) fn can_return_to_play(self) -> bool {
         self.is_lesson() || self.next_statement().is_some()
     }
 
     /// Whether the play goes back to its initial cluster before its next text.
     pub(crate) fn rewinds_before_next_text(self) -> bool {
-        let position = self.story.position();
+        let position = self.playhead.position();
         let next = self.next_text().unwrap_or(position);
-        (position..next).any(|index| match &self.story.statements()[index].what {
+        (position..next).any(|index| match &self.playhead.statements()[index].what {
             Instruction::Back(name) => {
-                self.story.moment_of_mark(name, index).is_some_and(|moment| moment.steps == 0)
+                self.playhead.moment_of_mark(name, index).is_some_and(|moment| moment.steps == 0)
             }
             _ => false,
         })
@@ -171,7 +173,7 @@ impl<'a> Narrator<'a> {
 
     /// The names that the open play gives to moments.
     pub(crate) fn mark_names(self) -> impl Iterator<Item = &'a str> {
-        self.story.statements().iter().filter_map(|statement| match &statement.what {
+        self.playhead.statements().iter().filter_map(|statement| match &statement.what {
             Instruction::Mark(name) => Some(&**name),
             _ => None,
         })
@@ -188,7 +190,7 @@ impl<'a> Narrator<'a> {
 
     /// The saved run that is being narrated, if any.
     pub(in crate::session) fn saved_run(self) -> Option<SavedRun<'a>> {
-        Some(self.story.narration()?.at(self.history))
+        Some(self.playhead.narration()?.at(self.history))
     }
 
     /// Whether the current moment is part of a saved run.
@@ -222,17 +224,17 @@ impl<'a> Narrator<'a> {
 
     /// The play of a run that began with the user's own logs, or with an edited moment.
     pub(crate) fn start_play(self) -> Option<&'a Play> {
-        self.story.start_play()
+        self.playhead.start_play()
     }
 
     /// Whether the run began with an edit of another run.
     pub(crate) fn is_what_if(self) -> bool {
-        self.story.is_what_if()
+        self.playhead.is_what_if()
     }
 
     /// The server that the reader plays, according to the last `be` that the play has passed.
     pub(crate) fn played_server(self) -> Option<NodeId> {
-        let done = &self.story.statements()[..self.story.position()];
+        let done = &self.playhead.statements()[..self.playhead.position()];
         done.iter().rev().find_map(|statement| match statement.what {
             Instruction::Be(server) => Some(server),
             _ => None,
@@ -242,14 +244,14 @@ impl<'a> Narrator<'a> {
     /// What the play has run since `position`, split at each `back`: the step count at the start of each part, and its
     /// end.
     pub(in crate::session) fn stretches_since(self, position: usize) -> Vec<(u64, Moment)> {
-        let story = self.story;
+        let playhead = self.playhead;
         let mut stretches = Vec::new();
-        let mut start = story.moment_after(position - 1).steps;
-        for index in position..story.position() {
-            let instruction = story.statements()[index].what.under(self.rules());
+        let mut start = playhead.moment_after(position - 1).steps;
+        for index in position..playhead.position() {
+            let instruction = playhead.statements()[index].what.under(self.rules());
             if matches!(instruction, Some(Instruction::Back(_) | Instruction::BackTo(_))) {
-                stretches.push((start, story.moment_after(index - 1)));
-                start = story.moment_after(index).steps;
+                stretches.push((start, playhead.moment_after(index - 1)));
+                start = playhead.moment_after(index).steps;
             }
         }
         stretches.push((start, self.history.here()));
@@ -263,24 +265,24 @@ impl<'a> Narrator<'a> {
     ) -> Option<&'a ClusterEvent> {
         let newest_first = self.history.feed().newest_first();
         let mut since_start =
-            newest_first.take_while(|event| event.id > self.story.playback_start());
+            newest_first.take_while(|event| event.id > self.playhead.playback_start());
         since_start.find(|event| predicate(event))
     }
 
     /// Whether a saved run is open, with automatic narration.
     pub(in crate::session) fn is_saved_run(self) -> bool {
-        self.story.narration().is_some()
+        self.playhead.narration().is_some()
     }
 
     /// Whether the open play has questions or tasks, so that what comes next must not be given away.
     pub(crate) fn is_lesson(self) -> bool {
-        self.story.text_indexes().iter().any(|index| self.story.is_question_or_task(*index))
+        self.playhead.text_indexes().iter().any(|index| self.playhead.is_question_or_task(*index))
     }
 
     /// The current chapter, if the open play is a lecture. Before it begins, that is the first.
     pub(crate) fn chapter(self) -> Option<Chapter<'a>> {
-        let chapters = chapters(self.story.statements());
-        let current = chapters.iter().rfind(|chapter| chapter.place < self.story.position());
+        let chapters = chapters(self.playhead.statements());
+        let current = chapters.iter().rfind(|chapter| chapter.place < self.playhead.position());
         current.or(chapters.first()).copied()
     }
 
@@ -291,8 +293,8 @@ impl<'a> Narrator<'a> {
         if !self.is_in_play() || self.has_play_work() {
             return None;
         }
-        let statements = self.story.statements();
-        let next = (self.story.position()..statements.len()).find(|index| {
+        let statements = self.playhead.statements();
+        let next = (self.playhead.position()..statements.len()).find(|index| {
             !matches!(statements[*index].what, Note(_) | Chapter(..) | Mark(_) | Expect(_))
         })?;
         lesson::task(statements, next)?.solution.is_empty().then_some(next)
@@ -300,7 +302,7 @@ impl<'a> Narrator<'a> {
 
     /// The task of [`Self::goal_ahead`].
     pub(crate) fn task_ahead(self) -> Option<lesson::Task<'a>> {
-        lesson::task(self.story.statements(), self.goal_ahead()?)
+        lesson::task(self.playhead.statements(), self.goal_ahead()?)
     }
 
     /// The last event on this path that the play caused; later ones are the user's. Returns event 0 for a saved run or
@@ -311,7 +313,7 @@ impl<'a> Narrator<'a> {
         } else if self.is_playing() {
             self.history.view().last_event()
         } else {
-            self.story.last_event(self.story.position())
+            self.playhead.last_event(self.playhead.position())
         }
     }
 
@@ -322,25 +324,25 @@ impl<'a> Narrator<'a> {
 
     /// The last event before the text at this index, which the play must have reached.
     pub(in crate::session) fn last_event_before(self, text: usize) -> EventId {
-        self.story.last_event(text + 1)
+        self.playhead.last_event(text + 1)
     }
 
     /// The last event that the previous text describes. Later events belong to the current text or, during playback, to
     /// the upcoming one.
     pub(crate) fn last_event_of_previous_text(self) -> EventId {
-        let mut texts = self.texts_before(self.story.position());
+        let mut texts = self.texts_before(self.playhead.position());
         let Some(current_text) = texts.next() else { return EventId::default() };
-        let is_on_path = |text: &usize| self.history.has_passed(self.story.moment_after(*text));
+        let is_on_path = |text: &usize| self.history.has_passed(self.playhead.moment_after(*text));
         if !is_on_path(&current_text) {
             return EventId::default();
         }
-        let current_event = self.story.last_event(current_text + 1);
+        let current_event = self.playhead.last_event(current_text + 1);
         if self.is_playing() {
             return current_event;
         }
         // Several texts may describe the same moment, so look for the last one at an earlier event.
         for text in texts.take_while(is_on_path) {
-            let event = self.story.last_event(text + 1);
+            let event = self.playhead.last_event(text + 1);
             if event < current_event {
                 return event;
             }

@@ -9,8 +9,8 @@ use crate::raft::ids::Tick;
 use crate::session::parts::chaos::Chaos;
 use crate::session::parts::following::Servers;
 use crate::session::parts::history::ObservedHistory;
-use crate::session::parts::story::Story;
-use crate::session::parts::story::auto_narration::SavedRun;
+use crate::session::parts::playhead::Playhead;
+use crate::session::parts::playhead::auto_narration::SavedRun;
 use crate::session::parts::student::Student;
 use crate::sim::follow;
 use crate::sim::history::{Moment, ReturnMark};
@@ -22,7 +22,7 @@ const LISTED_ACTIONS_MAX: usize = 4;
 /// A view of what lies ahead of the current moment.
 #[derive(Clone, Copy)]
 pub struct Outlook<'a> {
-    story: &'a Story,
+    playhead: &'a Playhead,
     pub(super) history: &'a ObservedHistory,
     pub(super) narrator: Narrator<'a>,
     student: &'a Student,
@@ -37,7 +37,14 @@ impl<'a> Outlook<'a> {
         servers: Servers<'a>,
         chaos: Option<&'a Chaos>,
     ) -> Self {
-        Self { story: narrator.story, history: narrator.history, narrator, student, servers, chaos }
+        Self {
+            playhead: narrator.playhead,
+            history: narrator.history,
+            narrator,
+            student,
+            servers,
+            chaos,
+        }
     }
 
     pub(super) fn attempt(self) -> Option<Attempt<'a>> {
@@ -116,9 +123,9 @@ impl<'a> Outlook<'a> {
         let narrator = self.narrator;
         narrator.can_continue()
             && !narrator.is_lesson()
-            && self.story.play().is_some_and(|open| open.shipped.is_none())
+            && self.playhead.play().is_some_and(|open| open.shipped.is_none())
             // `cut_off_rest` starts another branch.
-            && self.story.current_play_moment().branch == self.history.here().branch
+            && self.playhead.current_play_moment().branch == self.history.here().branch
     }
 
     pub(in crate::session) fn is_in_task_with_solution(self) -> bool {
@@ -130,7 +137,7 @@ impl<'a> Outlook<'a> {
         let branch = self.history.here().branch;
         self.history.return_mark().is_some_and(|mark| {
             self.history.is_at(mark.moment())
-                && self.story.position() == mark.play_position
+                && self.playhead.position() == mark.play_position
                 && self.history.branch_ending_at(self.path_end_after(mark)) == Some(branch)
         })
     }

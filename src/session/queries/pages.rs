@@ -6,8 +6,8 @@ use super::narrator::Narrator;
 use super::quiz::Quiz;
 use crate::session::course::progress::Texts;
 use crate::session::parts::history::ObservedHistory;
-use crate::session::parts::story::Story;
-use crate::session::parts::story::auto_narration::SavedRun;
+use crate::session::parts::playhead::Playhead;
+use crate::session::parts::playhead::auto_narration::SavedRun;
 use crate::session::parts::student::Student;
 use crate::sim::cluster::event::EventId;
 use crate::sim::history::Moment;
@@ -58,7 +58,7 @@ impl Page {
 /// A view of the pages at the history's current moment.
 #[derive(Clone, Copy)]
 pub struct Pages<'a> {
-    story: &'a Story,
+    playhead: &'a Playhead,
     history: &'a ObservedHistory,
     narrator: Narrator<'a>,
     student: &'a Student,
@@ -66,7 +66,7 @@ pub struct Pages<'a> {
 
 impl<'a> Pages<'a> {
     pub(in crate::session) fn new(narrator: Narrator<'a>, student: &'a Student) -> Self {
-        Self { story: narrator.story, history: narrator.history, narrator, student }
+        Self { playhead: narrator.playhead, history: narrator.history, narrator, student }
     }
 
     fn quiz(self) -> Quiz<'a> {
@@ -80,7 +80,7 @@ impl<'a> Pages<'a> {
     /// The page for this moment. A text is shown only while the cluster is as it describes.
     pub fn current(self) -> Option<Page> {
         let narrator = self.narrator;
-        let note_page = self.story.note(self.history).map(|(_, moment)| Page::Own(moment));
+        let note_page = self.playhead.note(self.history).map(|(_, moment)| Page::Own(moment));
         if let Some(saved_run) = self.narrator.saved_run() {
             return note_page.or_else(|| saved_page(&saved_run));
         }
@@ -103,7 +103,7 @@ impl<'a> Pages<'a> {
             return Some(Page::Introduction);
         }
         let has_left = narrator.has_texts() && !narrator.is_in_play() && !narrator.has_play_work();
-        if has_left && narrator.can_return_to_story() {
+        if has_left && narrator.can_return_to_play() {
             return Some(Page::LeftStory);
         }
         None
@@ -119,7 +119,7 @@ impl<'a> Pages<'a> {
 
     /// The text for this moment, from the open play or the user's own `note`.
     pub fn text(self) -> Option<&'a str> {
-        if let Some((text, _)) = self.story.note(self.history) {
+        if let Some((text, _)) = self.playhead.note(self.history) {
             return Some(text);
         }
         // The same priorities as in `current`.
@@ -137,8 +137,8 @@ impl<'a> Pages<'a> {
     pub(crate) fn text_for_current_moment(self) -> Option<&'a str> {
         let (index, moment) = match self.current()? {
             Page::Own(_) => return self.text(),
-            Page::Text(index) | Page::Question(index) => (index, self.story.moment(index)?),
-            Page::Task(index) => (index, self.story.moment_after(index)),
+            Page::Text(index) | Page::Question(index) => (index, self.playhead.moment(index)?),
+            Page::Task(index) => (index, self.playhead.moment_after(index)),
             _ => return None,
         };
         if self.history.is_at(moment) { self.narrator.text_at(index) } else { None }
@@ -154,8 +154,8 @@ impl<'a> Pages<'a> {
     pub(crate) fn text_before_question(self) -> Option<&'a str> {
         let Page::Question(index) = self.current()? else { return None };
         let previous = self.narrator.texts_before(index).next()?;
-        let is_about_now = self.history.is_at(self.story.moment(previous)?);
-        let is_plain_text = !self.story.is_question_or_task(previous);
+        let is_about_now = self.history.is_at(self.playhead.moment(previous)?);
+        let is_plain_text = !self.playhead.is_question_or_task(previous);
         if is_about_now && is_plain_text { self.narrator.text_at(previous) } else { None }
     }
 
@@ -167,7 +167,7 @@ impl<'a> Pages<'a> {
             _ => return false,
         };
         let previous = self.narrator.texts_before(index).nth(skipped_texts);
-        !previous.and_then(|it| self.story.moment(it)).is_some_and(|it| self.history.is_at(it))
+        !previous.and_then(|it| self.playhead.moment(it)).is_some_and(|it| self.history.is_at(it))
     }
 
     /// Whether the play has a text for this moment.
@@ -181,7 +181,7 @@ impl<'a> Pages<'a> {
             return false;
         };
         matches!(
-            &self.story.statements()[index].what,
+            &self.playhead.statements()[index].what,
             Instruction::Note(text) | Instruction::Answer(text) | Instruction::Goal(_, text) if text.kv
         )
     }
@@ -189,7 +189,7 @@ impl<'a> Pages<'a> {
     /// Whether the play goes from the current text to a question without anything happening in between.
     pub(crate) fn is_question_next(self) -> bool {
         let Some(Page::Text(index) | Page::Reply(index)) = self.ahead() else { return false };
-        let ahead = self.story.statements()[index..].iter().map(|statement| &statement.what);
+        let ahead = self.playhead.statements()[index..].iter().map(|statement| &statement.what);
         let mut at_this_moment = ahead.take_while(|instruction| instruction.action().is_none());
         at_this_moment.any(|instruction| matches!(instruction, Instruction::Ask(_)))
     }
@@ -197,8 +197,8 @@ impl<'a> Pages<'a> {
     /// Whether the current text lies between a question and its answer.
     pub(crate) fn is_answer_pending(self) -> bool {
         let Some(Page::Text(index)) = self.ahead() else { return false };
-        let statements = self.story.statements();
-        let (_, mut ahead) = self.story.texts_around(index);
+        let statements = self.playhead.statements();
+        let (_, mut ahead) = self.playhead.texts_around(index);
         if matches!(statements[index].what, Instruction::Answer(_)) {
             ahead = ahead.get(1..).unwrap_or_default();
         }
@@ -217,16 +217,17 @@ impl<'a> Pages<'a> {
         let (Page::Text(index) | Page::Reply(index) | Page::Question(index)) = self.ahead()? else {
             return None;
         };
-        let statements = self.story.statements();
+        let statements = self.playhead.statements();
         let is_question = |at: usize| matches!(statements[at].what, Instruction::Ask(_));
         // After a `back`, the question is about a different moment.
-        let precedes_question = self.story.texts_around(index + 1).1.first().is_some_and(|next| {
-            let mut between = statements[index..*next].iter().map(|statement| &statement.what);
-            is_question(*next)
-                && !between.any(|instruction| {
-                    matches!(instruction, Instruction::Back(_) | Instruction::BackTo(_))
-                })
-        });
+        let precedes_question =
+            self.playhead.texts_around(index + 1).1.first().is_some_and(|next| {
+                let mut between = statements[index..*next].iter().map(|statement| &statement.what);
+                is_question(*next)
+                    && !between.any(|instruction| {
+                        matches!(instruction, Instruction::Back(_) | Instruction::BackTo(_))
+                    })
+            });
         if is_question(index) {
             return Some("");
         }
@@ -242,7 +243,7 @@ impl<'a> Pages<'a> {
         if all == 0 {
             return None;
         }
-        let mut shown = self.narrator.texts_before(self.story.position()).count();
+        let mut shown = self.narrator.texts_before(self.playhead.position()).count();
         if self.student.text_after_task(self.history).is_some() {
             shown += 1;
         }
@@ -271,7 +272,7 @@ impl<'a> Pages<'a> {
     /// they could be the answer to the next one.
     pub(crate) fn last_secret_event(self) -> Option<EventId> {
         let event = self.quiz().last_event_of_setup(self.current()?)?;
-        self.story.is_problem().then_some(event)
+        self.playhead.is_problem().then_some(event)
     }
 }
 

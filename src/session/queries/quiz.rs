@@ -25,12 +25,12 @@ pub struct Quiz<'a> {
 impl<'a> Quiz<'a> {
     /// The index of the question that the text at this index answers.
     fn question_index(self, answer: usize) -> Option<usize> {
-        lesson::asked(self.narrator.story.statements(), answer)
+        lesson::asked(self.narrator.playhead.statements(), answer)
     }
 
     /// The question at this index of the open play.
     pub fn question(self, index: usize) -> Option<&'a Arc<Question>> {
-        self.narrator.story.question(index)
+        self.narrator.playhead.question(index)
     }
 
     /// The question that the text at this index answers.
@@ -71,14 +71,14 @@ impl<'a> Quiz<'a> {
     pub(crate) fn texts_until_answer(self, text: usize) -> Option<usize> {
         let question = self.narrator.texts_before(text).next();
         let mut later_texts =
-            self.narrator.story.text_indexes().iter().filter(|index| **index > text);
+            self.narrator.playhead.text_indexes().iter().filter(|index| **index > text);
         let texts_between =
             later_texts.position(|index| self.question_index(*index) == question)?;
         Some(texts_between + 1)
     }
 
     pub(crate) fn page_of(self, index: usize) -> Page {
-        match self.narrator.story.statements()[index].what {
+        match self.narrator.playhead.statements()[index].what {
             Instruction::Ask(_) => Page::Question(index),
             Instruction::Goal(..) => Page::Task(index),
             _ if self.has_unread_reply(index) => Page::Reply(index),
@@ -99,7 +99,7 @@ impl<'a> Quiz<'a> {
     pub fn deciding_event(self, answer: usize, feed: &'a Feed) -> Option<&'a ClusterEvent> {
         // Return early unless this text is an answer.
         self.question_index(answer)?;
-        let after_answer = self.narrator.story.statements().get(answer + 1..)?.iter();
+        let after_answer = self.narrator.playhead.statements().get(answer + 1..)?.iter();
         let mut before_next_text =
             after_answer.take_while(|statement| statement.what.words().is_none());
         let expected_event = before_next_text.find_map(|statement| match &statement.what {
@@ -143,7 +143,7 @@ impl<'a> Quiz<'a> {
 
     /// The index of the text that answers a question.
     pub(in crate::session) fn answer_index(self, question: usize) -> Option<usize> {
-        let mut later_indexes = question..self.narrator.story.statements().len();
+        let mut later_indexes = question..self.narrator.playhead.statements().len();
         later_indexes.find(|index| self.question_index(*index) == Some(question))
     }
 
@@ -154,7 +154,7 @@ impl<'a> Quiz<'a> {
 
     /// The questions of the open play, with their indexes.
     pub(crate) fn questions(self) -> impl Iterator<Item = (usize, &'a Arc<Question>)> {
-        let texts = self.narrator.story.text_indexes().iter();
+        let texts = self.narrator.playhead.text_indexes().iter();
         texts.filter_map(move |index| Some((*index, self.question(*index)?)))
     }
 
@@ -195,9 +195,9 @@ impl<'a> Quiz<'a> {
 
     /// The questions and tasks so far, the last one first.
     pub(in crate::session) fn questions_and_tasks_so_far(self) -> impl Iterator<Item = usize> {
-        let story = self.narrator.story;
-        let texts = self.narrator.texts_before(story.position());
-        texts.filter(|index| story.is_question_or_task(*index))
+        let playhead = self.narrator.playhead;
+        let texts = self.narrator.texts_before(playhead.position());
+        texts.filter(|index| playhead.is_question_or_task(*index))
     }
 }
 

@@ -25,7 +25,7 @@ pub(crate) struct PlayPoint {
 
 impl PlayPoint {
     pub(crate) fn of(narrator: Narrator<'_>) -> Self {
-        Self::new(narrator.story.position(), narrator.history.view())
+        Self::new(narrator.playhead.position(), narrator.history.view())
     }
 
     fn new(statements_done: usize, view: ClusterView<'_>) -> Self {
@@ -53,20 +53,20 @@ pub(crate) enum SceneKind {
 
 /// The scenes up to the play's next text, in order.
 pub(crate) fn scenes_to_text(narrator: Narrator<'_>) -> Vec<Scene> {
-    let story = narrator.story;
+    let playhead = narrator.playhead;
     let mut run = narrator.history.current_run().clone();
     let mut buffer = EventBuffer::default();
     let mut script = Script::default();
     let mut finder = SceneFinder::new(PlayPoint::of(narrator));
-    let mut statements_done = story.position();
+    let mut statements_done = playhead.position();
     let mut effort = 0;
-    for (index, statement) in story.statements().iter().enumerate().skip(statements_done) {
+    for (index, statement) in playhead.statements().iter().enumerate().skip(statements_done) {
         match statement.what.under(run.view().rules()) {
             None => continue,
             Some(instruction) if instruction.describes_goal() => continue,
             Some(instruction) if instruction.words().is_some() => break,
             Some(Instruction::Back(name)) => {
-                let moment = story.moment_of_mark(name, index);
+                let moment = playhead.moment_of_mark(name, index);
                 match moment.map(|moment| narrator.history.run_at(moment)) {
                     Some(Ok(earlier)) => run = earlier,
                     _ => break,

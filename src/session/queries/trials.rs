@@ -52,20 +52,20 @@ impl Outlook<'_> {
         )
     }
 
-    /// Whether the user's next action would leave the story. Actions within a task do not, because the play expects
+    /// Whether the user's next action would leave the play. Actions within a task do not, because the play expects
     /// them.
-    pub fn would_leave_story(self) -> bool {
+    pub fn would_leave_play(self) -> bool {
         let narrator = self.narrator;
         // A user who went back a little is still on the play's path.
         let is_on_path = self.history.is_at(narrator.fork_moment());
-        let is_in_story =
+        let is_on_play_path =
             narrator.has_texts() && is_on_path && !self.narrator.player.is_running_play();
         // Acting after the end of a saved run continues that run.
-        is_in_story
+        is_on_play_path
             && !narrator.is_saved_run()
             && self.attempt().is_none()
             && narrator.goal_ahead().is_none()
-            && narrator.can_return_to_story()
+            && narrator.can_return_to_play()
     }
 
     pub(in crate::session) fn count_steps_to_request(
@@ -90,9 +90,9 @@ impl Outlook<'_> {
         copy
     }
 
-    /// The actions that make the servers act on their own when the story is left.
+    /// The actions that make the servers act on their own when the play is left.
     pub(in crate::session) fn takeover_from_play(self) -> Vec<Action> {
-        if !self.would_leave_story() {
+        if !self.would_leave_play() {
             return Vec::new();
         }
         let view = self.history.view();

@@ -13,22 +13,22 @@ use crate::sim::search::Moves;
 impl Simulation {
     /// Whether the play has gone on from the student's own solution to a task.
     pub(super) fn follows_own_solution(&self) -> bool {
-        let statements = self.story.statements();
-        (0..self.story.position()).any(|index| lesson::waits_for_student(statements, index))
+        let statements = self.playhead.statements();
+        (0..self.playhead.position()).any(|index| lesson::waits_for_student(statements, index))
     }
 
     /// Records a guess at a question. `choice` is zero-based. Returns `false` if the question has no such choice.
     #[doc(hidden)]
     pub fn guess(&mut self, question: usize, choice: usize) -> bool {
         let guesses = self.quiz().guesses_with(question, choice);
-        self.student.set_guesses(&self.story, question, guesses)
+        self.student.set_guesses(&self.playhead, question, guesses)
     }
 
     /// Restores saved guesses. `guesses` has one item per question, in order; questions not yet reached are ignored.
     #[doc(hidden)]
     pub fn restore_guesses(&mut self, guesses: &[Option<usize>]) {
         let mut questions: Vec<_> = self.quiz().questions().map(|(index, _)| index).collect();
-        questions.retain(|index| *index < self.story.position());
+        questions.retain(|index| *index < self.playhead.position());
         for (question, guess) in questions.into_iter().zip(guesses) {
             if let Some(choice) = guess {
                 self.guess(question, *choice);
@@ -53,7 +53,7 @@ impl Simulation {
 
     /// Call this after running ahead without showing the pages, so that the questions on the way can still be answered.
     pub(super) fn mark_passed_answers_unseen(&mut self) {
-        let passed = self.narrator().texts_before(self.story.position());
+        let passed = self.narrator().texts_before(self.playhead.position());
         let answers = passed.filter(|index| self.quiz().question_answered_by(*index).is_some());
         self.student.set_unseen_answers(answers.collect());
     }
@@ -134,11 +134,11 @@ impl Simulation {
 
     /// Runs the play from the statement `start` to the next goal. Returns `false` if there is none.
     fn continue_to_next_goal(&mut self, start: usize) -> bool {
-        let next_goal = lesson::goals(self.story.statements()).find(|goal| *goal > start);
+        let next_goal = lesson::goals(self.playhead.statements()).find(|goal| *goal > start);
         let Some(next_goal) = next_goal else { return false };
         self.stop();
         for index in start..=next_goal {
-            self.player.queue_from_play(self.story.statements(), index);
+            self.player.queue_from_play(self.playhead.statements(), index);
         }
         true
     }

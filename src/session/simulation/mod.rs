@@ -30,7 +30,7 @@ use super::parts::following::{Following, Servers};
 use super::parts::history::ObservedHistory;
 use super::parts::journal::{FileChange, Journal, SessionState};
 use super::parts::player::Player;
-use super::parts::story::Story;
+use super::parts::playhead::Playhead;
 use super::parts::student::Student;
 use super::queries::attempt::Attempt;
 use super::queries::milestones::Milestones;
@@ -60,7 +60,7 @@ pub struct Simulation {
     opening: Option<Box<Opening>>,
     /// Set after a reload that shortened the play.
     longer_version: Option<LongerVersion>,
-    story: Story,
+    playhead: Playhead,
     student: Student,
     alarms: Alarms,
     /// Set while chaos is on.
@@ -86,7 +86,7 @@ impl Simulation {
             history: ObservedHistory::new(History::new(setup.clone())),
             setup,
             player: Player::default(),
-            story: Story::default(),
+            playhead: Playhead::default(),
             student: Student::default(),
             alarms: Alarms::default(),
             following: None,
@@ -105,7 +105,7 @@ impl Simulation {
     pub fn open(play: OpenPlay) -> Self {
         let mut simulation = Self::new(play.play.setup.clone());
         simulation.names.take_from(&play.play.statements);
-        simulation.story = Story::open(play);
+        simulation.playhead = Playhead::open(play);
         simulation
     }
 
@@ -148,12 +148,12 @@ impl Simulation {
 
     /// The open play, and how many of its statements are done.
     pub fn play(&self) -> Option<(&OpenPlay, usize)> {
-        self.story.play().map(|play| (play, self.story.position()))
+        self.playhead.play().map(|play| (play, self.playhead.position()))
     }
 
     #[doc(hidden)]
     pub fn narrator(&self) -> Narrator<'_> {
-        Narrator::new(&self.story, &self.history, &self.player)
+        Narrator::new(&self.playhead, &self.history, &self.player)
     }
 
     /// The page for this moment. A text is shown only while the cluster is as it describes.
@@ -207,7 +207,7 @@ impl Simulation {
             setup: &self.setup,
             own_logs: self.own_logs.as_ref(),
             history: &self.history,
-            story: &self.story,
+            playhead: &self.playhead,
             student: &self.student,
             claims_impossible: self.attempt().is_some_and(|attempt| attempt.claims_impossible()),
             folder: self.servers().folder(),

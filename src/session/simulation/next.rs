@@ -89,7 +89,7 @@ impl Simulation {
             _ => None,
         });
         if let Some(text) = note.filter(|_| !self.narrator().has_pages()) {
-            self.story.set_note(text, &self.history);
+            self.playhead.set_note(text, &self.history);
         }
         Ok(())
     }

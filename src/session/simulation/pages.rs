@@ -4,7 +4,7 @@
 
 use super::Simulation;
 use crate::session::parts::player::PlaybackLimit;
-use crate::session::parts::story::auto_narration::AutoNarration;
+use crate::session::parts::playhead::auto_narration::AutoNarration;
 use crate::session::queries::milestones::Milestone;
 use crate::session::queries::pages::Page;
 use crate::sim::history::{Moment, Remark, TravelError};
@@ -90,7 +90,7 @@ impl Simulation {
                 return Ok(NextText::On);
             }
             Some(Page::Text(index)) if is_after_own_solution => {
-                if self.story.text_indexes().last() == Some(&index) {
+                if self.playhead.text_indexes().last() == Some(&index) {
                     return Ok(NextText::End);
                 }
                 self.back_to_play()?;
@@ -121,9 +121,9 @@ impl Simulation {
             self.student.set_text_after_task(None, &self.history);
             return Ok(true);
         }
-        let current = self.pages().current_text_index().unwrap_or(self.story.position());
+        let current = self.pages().current_text_index().unwrap_or(self.playhead.position());
         let previous = self.narrator().texts_before(current).next();
-        if previous.is_none() && self.story.position() == 0 && self.narrator().is_in_play() {
+        if previous.is_none() && self.playhead.position() == 0 && self.narrator().is_in_play() {
             return Ok(false);
         }
         let position_after_previous = previous.map_or(0, |index| index + 1);
@@ -134,7 +134,7 @@ impl Simulation {
     /// Returns to where the open play was left. The user's own actions from there are not replayed.
     #[doc(hidden)]
     pub fn back_to_play(&mut self) -> Result<(), TravelError> {
-        self.go_to_position(self.story.position())?;
+        self.go_to_position(self.playhead.position())?;
         if self.history.has_future() && !self.narrator().is_play_ahead() {
             self.fork();
         }
@@ -160,16 +160,16 @@ impl Simulation {
 
     fn start_playback(&mut self, playback: PlaybackLimit) {
         self.player.set_playback(Some(playback));
-        self.story.begin_playback(&self.history);
+        self.playhead.begin_playback(&self.history);
     }
 
     /// Goes to a `mark` of the open play, even one that lies ahead. Returns whether there is such a mark.
     #[doc(hidden)]
     pub fn go_to_mark_of_play(&mut self, name: &str) -> Result<bool, TravelError> {
-        let Some(&index) = self.story.marks(name).first() else {
+        let Some(&index) = self.playhead.marks(name).first() else {
             return Ok(false);
         };
-        let furthest = self.story.furthest();
+        let furthest = self.playhead.furthest();
         let after_mark = index + 1;
         self.go_to_position(furthest.min(after_mark))?;
         if after_mark > furthest {
@@ -180,14 +180,14 @@ impl Simulation {
 
     /// Carries out `back NAME`: returns to the play's latest earlier `mark` of that name.
     pub(super) fn back_to_mark(&mut self, name: &str) -> Result<(), Failure> {
-        let moment = self.story.moment_of_mark(name, self.story.position());
+        let moment = self.playhead.moment_of_mark(name, self.playhead.position());
         self.jump_to(moment.ok_or(Failure::Diverged)?)
     }
 
     /// Carries out `back step N`.
     pub(super) fn back_to_step(&mut self, steps: u64) -> Result<(), Failure> {
         let too_few_steps = || Failure::Unmet(format!("the play has not done {steps} steps"));
-        self.jump_to(self.story.moment_after_steps(steps).ok_or_else(too_few_steps)?)
+        self.jump_to(self.playhead.moment_after_steps(steps).ok_or_else(too_few_steps)?)
     }
 
     fn jump_to(&mut self, moment: Moment) -> Result<(), Failure> {
@@ -197,26 +197,26 @@ impl Simulation {
     /// Like [`Self::advance_play`], for a line of a session. A session has the play's own `back` as a jump, which has moved
     /// the position back too. Going on from there would forget the moments of the pages in between.
     pub(super) fn restore_play_position(&mut self, position: usize) {
-        if position > self.story.furthest() {
-            self.story.set_position(self.story.furthest());
+        if position > self.playhead.furthest() {
+            self.playhead.set_position(self.playhead.furthest());
         }
         self.advance_play(position);
     }
 
     /// Records that this many statements of the play are done.
     pub(super) fn advance_play(&mut self, position: usize) {
-        self.story.advance(position, &self.history);
+        self.playhead.advance(position, &self.history);
         self.history.remark(Remark::Played(position));
-        if self.player.playback() == Some(PlaybackLimit::Statements(self.story.position())) {
+        if self.player.playback() == Some(PlaybackLimit::Statements(self.playhead.position())) {
             self.player.set_playback(None);
         }
     }
 
     pub(super) fn go_to_position(&mut self, position: usize) -> Result<(), TravelError> {
-        let moment = self.story.moment(position).ok_or(TravelError::NoSuchMoment)?;
+        let moment = self.playhead.moment(position).ok_or(TravelError::NoSuchMoment)?;
         self.go_to(moment)?;
-        self.story.set_position(position);
-        self.story.drop_note();
+        self.playhead.set_position(position);
+        self.playhead.drop_note();
         Ok(())
     }
 
@@ -231,7 +231,7 @@ impl Simulation {
     /// Makes the path to `end` a saved run, with a page for each milestone.
     pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {
         let pages = self.milestones().up_to(end).iter().map(Milestone::page).collect();
-        self.story.set_narration(AutoNarration::new(&self.history, end, pages)?);
+        self.playhead.set_narration(AutoNarration::new(&self.history, end, pages)?);
         Ok(())
     }
 }

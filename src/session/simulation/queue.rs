@@ -8,7 +8,7 @@ use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::lesson::waits_for_student;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{Instruction, Statement};
-use crate::sim::play::{NamesInUse, Source, parse_line, parse_line_from};
+use crate::sim::play::{NamesInUse, TextSource, parse_line, parse_line_from};
 
 impl Simulation {
     /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
@@ -37,12 +37,13 @@ impl Simulation {
     /// Queues the next statement of the open play. Returns whether there is one that can run without the student.
     #[doc(hidden)]
     pub fn queue_next_statement(&mut self) -> bool {
-        let next = self.story.next_statement(self.view().rules()).map(|(index, _)| index);
-        let Some(index) = next.filter(|index| !waits_for_student(self.story.statements(), *index))
+        let next = self.playhead.next_statement(self.view().rules()).map(|(index, _)| index);
+        let Some(index) =
+            next.filter(|index| !waits_for_student(self.playhead.statements(), *index))
         else {
             return false;
         };
-        self.player.queue_from_play(self.story.statements(), index);
+        self.player.queue_from_play(self.playhead.statements(), index);
         true
     }
 
@@ -84,7 +85,7 @@ impl Simulation {
 
     /// Like [`Self::parse`], but also accepts the spellings of a prompt, such as `kill 2`.
     pub(crate) fn parse_typed(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
-        let source = Source::Prompt { leader: self.view().leader() };
+        let source = TextSource::Prompt { leader: self.view().leader() };
         parse_line_from(source, line, &self.setup, &self.names_now())
     }
 
@@ -99,21 +100,21 @@ impl Simulation {
         self.names.with_servers(self.view().node_count() as u64)
     }
 
-    /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
+    /// Leaves the play or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
     /// for a takeover. The user's action must be undone together with those.
     pub(super) fn prepare_user_action(&mut self) -> bool {
         let has_taken_over = self.take_over_from_processes();
-        let has_left_story = self.leave_story();
-        has_taken_over || has_left_story
+        let has_left_play = self.leave_play();
+        has_taken_over || has_left_play
     }
 
     /// Performs the takeover if the user's next action leaves the play, and returns whether that took any actions. If an
     /// exercise's task comes next in the play, starts that task instead.
-    fn leave_story(&mut self) -> bool {
+    fn leave_play(&mut self) -> bool {
         if let Some(goal) = self.narrator().goal_ahead() {
             self.play_through(goal);
         }
-        if !self.outlook().would_leave_story() {
+        if !self.outlook().would_leave_play() {
             return false;
         }
         let actions = self.outlook().takeover_from_play();

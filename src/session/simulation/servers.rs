@@ -5,7 +5,7 @@ use crate::session::parts::alarms::Alarms;
 use crate::session::parts::following::Following;
 use crate::session::parts::history::ObservedHistory;
 use crate::session::parts::player::QueuedStatement;
-use crate::session::parts::story::Story;
+use crate::session::parts::playhead::Playhead;
 use crate::session::parts::student::Student;
 use crate::sim::follow::{self, News};
 use crate::sim::history::TravelError;
@@ -16,7 +16,7 @@ impl Simulation {
     pub fn join_servers(&mut self, folder: &str) {
         // Set the end now if it is known, because the user may go back before the first update arrives.
         let end = self.narrator().next_statement().is_none().then(|| self.history.here());
-        self.following = Some(Following::new(folder, self.story.statements(), end));
+        self.following = Some(Following::new(folder, self.playhead.statements(), end));
     }
 
     /// Stores an update from the servers' records, and queues its actions for [`Self::replay_server_actions`]. Returns
@@ -106,7 +106,7 @@ impl Simulation {
         // This fails only through an internal bug, which is reported when the user goes back.
         let Ok((history, second_half)) = self.history.without_its_first_half() else { return };
         self.history = ObservedHistory::new(history);
-        self.story = Story::default();
+        self.playhead = Playhead::default();
         self.alarms = Alarms::default();
         self.student = Student::default();
         if let Some(following) = &mut self.following {

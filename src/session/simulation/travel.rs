@@ -130,7 +130,7 @@ impl Simulation {
         self.history.start_over();
         self.alarms.forget();
         self.update_after_travel();
-        self.story.set_position(0);
+        self.playhead.set_position(0);
     }
 
     /// Sets the run's limit on memory.
@@ -166,7 +166,7 @@ impl Simulation {
         } else {
             here
         };
-        let play_position = self.story.position();
+        let play_position = self.playhead.position();
         let mark = ReturnMark { steps: here.steps, path_end, play_position };
         self.history.set_return_mark(Some(mark));
     }
@@ -180,7 +180,7 @@ impl Simulation {
         let mark = self.history.return_mark().ok_or(TravelError::NoSuchMoment)?;
         self.go_to(mark.moment())?;
         self.go_to_path(mark.steps, self.outlook().path_end_after(mark))?;
-        self.story.return_to_position(mark.play_position, &self.history);
+        self.playhead.return_to_position(mark.play_position, &self.history);
         Ok(())
     }
 
@@ -212,7 +212,7 @@ impl Simulation {
     /// Updates the play and the task after a move.
     fn update_after_travel(&mut self) {
         if !self.outlook().is_in_task_with_solution() {
-            self.story.follow(&self.history);
+            self.playhead.follow(&self.history);
         }
         self.record_goal_if_reached();
     }

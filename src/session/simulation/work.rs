@@ -246,7 +246,7 @@ impl Simulation {
         // Kept in the history, so that it is shown again after going back.
         self.history.remark(Remark::Note(Arc::clone(&text)));
         if !is_from_play {
-            self.story.set_note(text, &self.history);
+            self.playhead.set_note(text, &self.history);
         }
     }
 

@@ -25,7 +25,7 @@ pub(crate) use answers::plays::{PRESET_SETTINGS, header};
 pub(crate) use answers::presets::{preset_warning, start_doubt};
 pub use answers::repair::{FollowerRepair, Repair};
 pub(crate) use answers::row_changes::RowChanges;
-pub use answers::{Answers, Row, Subject, Verdict};
+pub use answers::{AnswerRow, Answers, Subject, Verdict};
 pub(crate) use model::command::GivenCommand;
 pub(crate) use model::faults::Outage;
 pub(crate) use model::given::GivenEntry;

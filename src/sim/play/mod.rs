@@ -73,7 +73,7 @@ pub use log_literal::{EntryKind, EntryRun, LogLiteral};
 pub use names::{Name, NamesInUse};
 pub use observations::Observations;
 pub(crate) use parse::{
-    Source, number_mistake, parse_line_from, parse_session_line, parse_session_play,
+    TextSource, number_mistake, parse_line_from, parse_session_line, parse_session_play,
 };
 pub use parse::{parse_bytes, parse_line, parse_play};
 #[doc(hidden)]

@@ -4,7 +4,7 @@
 //! back: see [`super::prose`]. The words of a question and of its choices never do.
 
 use super::View;
-use super::prose::Prose;
+use super::page_text::PageText;
 use crate::raft::ids::NodeId;
 use crate::raft::transport::{InFlight, MessageKind};
 
@@ -74,8 +74,8 @@ impl Disclosure {
         let explanations = !view.hides_answers;
         let is_answer_pending = simulation.pages().is_answer_pending();
         let majority = explanations && !is_answer_pending && !simulation.pages().is_question_next();
-        let around_question = Prose::around_question(view);
-        let before_question = Prose::before_question(view);
+        let around_question = PageText::around_question(view);
+        let before_question = PageText::before_question(view);
         // A saved run looks as it did live, even if it has notes.
         let has_texts = narrator.has_own_pages();
         // A lecture does not cover repairs, and its pages are designed for the room that they have.
@@ -86,8 +86,8 @@ impl Disclosure {
             majority,
             requirements: !is_answer_pending,
             advice: majority && simulation.attempt().is_none() && !ui.lesson.has_answered(),
-            split_vote: explanations && around_question.is_none_or(Prose::mentions_split_vote),
-            violations: around_question.is_none_or(Prose::mentions_violation),
+            split_vote: explanations && around_question.is_none_or(PageText::mentions_split_vote),
+            violations: around_question.is_none_or(PageText::mentions_violation),
             first_timer: explanations && around_question.is_none(),
             conflict_marks: sees_all
                 && around_question.is_none_or(|text| keeps_conflict_marks(view, text)),
@@ -99,7 +99,7 @@ impl Disclosure {
             // A request's outcome could be mistaken for the answer to the question.
             answered_requests: !matches!(simulation.page(), Some(Page::Question(_))),
             heartbeat_labels: !sees_all
-                || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
+                || PageText::topic(view).is_some_and(PageText::mentions_heartbeats),
             has_own_pages: has_texts,
             unreported_checks: !has_texts,
             repair_keys: !has_texts
@@ -112,7 +112,7 @@ impl Disclosure {
             // The played server must be able to read the message that it gets.
             verdicts: explanations
                 || !sees_all
-                || before_question.is_some_and(Prose::mentions_refusal),
+                || before_question.is_some_and(PageText::mentions_refusal),
         }
     }
 
@@ -137,10 +137,10 @@ impl Disclosure {
 
 /// Whether a text around a question keeps the `!`. A play that has explained the mark also keeps it during a repair,
 /// which would otherwise look finished.
-fn keeps_conflict_marks(view: &View<'_>, text: Prose<'_>) -> bool {
+fn keeps_conflict_marks(view: &View<'_>, text: PageText<'_>) -> bool {
     text.mentions_conflict_mark()
         || (view.server_in_repair().is_some()
-            && Prose::past_notes(view).any(Prose::mentions_conflict_mark))
+            && PageText::past_notes(view).any(PageText::mentions_conflict_mark))
 }
 
 impl View<'_> {

@@ -4,7 +4,7 @@
 //! keys are defined in higher modules: reach them through `view.row(pane)` and `view.keymap`.
 //!
 //! - [`picture`] builds what there is to see of the cluster, as a plain value.
-//! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
+//! - [`disclosure`] decides what the panes may show, and [`page_text`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`layer`] is an entry in the stack that decides who gets an input.
 //! - [`measures`] has the sizes that depend on the layout.
@@ -25,10 +25,10 @@ pub(crate) mod measures;
 pub(crate) mod member_change;
 
 mod milestone;
+pub(crate) mod page_text;
 mod pane_row;
 pub mod picture;
 pub(crate) mod play_titles;
-pub(crate) mod prose;
 
 mod retries;
 pub(crate) mod sheet;

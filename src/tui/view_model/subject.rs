@@ -3,7 +3,7 @@
 //! The rows highlight the subject on its wire and mark its [comparison](View::comparison). The Now pane selects its event.
 
 use super::View;
-use super::prose::Prose;
+use super::page_text::PageText;
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
 
@@ -223,7 +223,7 @@ impl PageSubject {
     ///
     /// Returns `None` if the page has no topic, or is about appends in general and so needs all their checks.
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
-        let text = Prose::topic(view)?;
+        let text = PageText::topic(view)?;
         let pointers = text.pointers(view);
         let is_about_appends = text.is_about_appends();
 

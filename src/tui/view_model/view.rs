@@ -9,7 +9,7 @@ use super::picture::deletions;
 use super::picture::log_check::LogChecks;
 use super::picture::timers::TimerRace;
 use super::subject::{FrameSubject, PageSubject};
-use super::{Layer, PaneRow, prose, shorten};
+use super::{Layer, PaneRow, page_text, shorten};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
@@ -337,7 +337,7 @@ impl<'a> View<'a> {
 
     /// The servers and entries that the play's text on the screen refers to.
     pub(crate) fn pointers(&self) -> &[Pointer] {
-        self.pointers.get_or_init(|| prose::pointers(self))
+        self.pointers.get_or_init(|| page_text::pointers(self))
     }
 
     pub(crate) fn points_at_entry(&self, server: NodeId, index: Index) -> bool {

@@ -3,10 +3,10 @@
 use super::brute_force::{Log, State, has, length, lists, prefixes, random_state};
 use super::{analyse, run_text, text_of};
 use crate::support::effort::short_or_long;
-use granary::exam::{Row, Subject, Verdict};
+use granary::exam::{AnswerRow, Subject, Verdict};
 use granary::rng::{Purpose, SeededRng};
 
-fn row_about(rows: &[Row], entry: Log) -> Option<&Row> {
+fn row_about(rows: &[AnswerRow], entry: Log) -> Option<&AnswerRow> {
     rows.iter().find(|row| {
         matches!(row.subject, Subject::Entries(term, first, last)
             if term.0 == u64::from(entry % 10) && (first.0..=last.0).contains(&length(entry).into()))

@@ -9,7 +9,7 @@ use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
 use crate::tui::picture::reader::read_row;
 use granary::cluster::NodeView;
-use granary::exam::{Analysis, Logs, Row, Verdict};
+use granary::exam::{Analysis, Logs, AnswerRow, Verdict};
 use granary::explain::facts::{Committed, Facts};
 use granary::ids::{NodeId, Term};
 use granary::rng::{Purpose, SeededRng};
@@ -252,7 +252,7 @@ fn the_editor_shows_typed_logs_as_the_servers_hold_them() {
 }
 
 /// The answers of `explain` about the whole state, and its verdict on the logs alone.
-fn explain(text: &str) -> Vec<Row> {
+fn explain(text: &str) -> Vec<AnswerRow> {
     let answers = Analysis::new(Logs::parse(text).expect(text)).finish();
     let mut rows = answers.rows_in_state();
     rows.push(answers.rows().swap_remove(0));

@@ -12,7 +12,7 @@ use crate::cli::behaviour_hint::behaviour_hint;
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::os::{Checked, Recording};
 use crate::cli::output::{self, Output};
-use crate::cli::sources::{self, LoadError, NamedPlay, Source, display_name};
+use crate::cli::sources::{self, FileInput, LoadError, NamedPlay, display_name};
 use crate::cli::start::print_play_warnings;
 use crate::cli::values;
 use crate::raft::ids::{NODES_MAX, NodeId};
@@ -39,12 +39,12 @@ pub fn run(args: &RunArgs) -> u8 {
     let mut all_passed = true;
     for source in inputs {
         let cluster_folder = match source {
-            Source::Records(..) => args.files.first().map(Path::new),
-            Source::Play(_) => None,
+            FileInput::Records(..) => args.files.first().map(Path::new),
+            FileInput::Play(_) => None,
         };
         let (run, passed) = match source {
-            Source::Play(named_play) => run_named_play(*named_play, args, &mut out),
-            Source::Records(name, recording) => run_records(&name, *recording, args, &mut out),
+            FileInput::Play(named_play) => run_named_play(*named_play, args, &mut out),
+            FileInput::Records(name, recording) => run_records(&name, *recording, args, &mut out),
         };
         all_passed &= passed;
         for (node, path) in &wal_targets {
@@ -78,13 +78,13 @@ fn print_errors(errors: &[anyhow::Error], args: &RunArgs) {
 }
 
 /// Validates `--wal` before anything runs. Returns each server with its output file.
-fn wal_targets<'a>(args: &'a RunArgs, inputs: &[Source]) -> Result<Vec<(NodeId, &'a OsStr)>> {
+fn wal_targets<'a>(args: &'a RunArgs, inputs: &[FileInput]) -> Result<Vec<(NodeId, &'a OsStr)>> {
     let mut wal_targets: Vec<(NodeId, &OsStr)> = Vec::new();
     if !args.wal.is_empty() && args.files.len() > 1 {
         bail!("--wal: expected exactly one play, found {}", args.files.len());
     }
     let node_count = match inputs.first() {
-        Some(Source::Play(named_play)) => named_play.play.setup.nodes,
+        Some(FileInput::Play(named_play)) => named_play.play.setup.nodes,
         _ => NODES_MAX,
     };
     for pair in args.wal.chunks_exact(2) {
@@ -127,14 +127,14 @@ fn write_wal(run: &Run, node: NodeId, cluster_folder: Option<&Path>, path: &OsSt
 }
 
 /// Returns the inputs that can be read, and an error for each of the others.
-fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
+fn read_all(args: &RunArgs) -> (Vec<FileInput>, Vec<anyhow::Error>) {
     let mut inputs = Vec::new();
     let mut errors = Vec::new();
     if let Some(statements) = &args.statements {
         let start =
             StartArgs { nodes: args.nodes, textbook: args.textbook, ..StartArgs::default() };
         match sources::parse_statements("--do", statements, &start.defaults(&Setup::default())) {
-            Ok(play) => inputs.push(Source::Play(Box::new(play))),
+            Ok(play) => inputs.push(FileInput::Play(Box::new(play))),
             Err(error) => errors.push(error.into()),
         }
     }

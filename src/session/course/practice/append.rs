@@ -14,7 +14,7 @@ use crate::sim::explain::facts::log_tree::LogTree;
 const CHOICE_ENTRIES_MAX: usize = 12;
 
 #[derive(Clone, Copy)]
-pub(super) struct Plan {
+pub(super) struct AppendPlan {
     /// Whether the question asks for `commitIndex` instead of the log.
     asks_for_commit: bool,
     term: MessageTerm,
@@ -33,7 +33,7 @@ enum Effect {
     AcceptedWithoutChange,
 }
 
-impl Plan {
+impl AppendPlan {
     /// With these weights, a third of the problems have the classic case, in which the follower deletes a conflict. Most
     /// messages with a higher term are accepted, so that "reject if the two terms differ" often fails.
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
@@ -93,11 +93,11 @@ impl Plan {
     }
 }
 
-/// Returns `None` if a random run has no message on this link that suits the plan. The link must pass [`Plan::may_suit`].
+/// Returns `None` if a random run has no message on this link that suits the plan. The link must pass [`AppendPlan::may_suit`].
 pub(super) fn question(
     start: &Draft,
     link: Replication,
-    plan: Plan,
+    plan: AppendPlan,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
     let mut moments = arrival::random_moments(start, link, plan.term, plan.asks_for_commit, rng);
@@ -110,7 +110,7 @@ pub(super) fn question(
         .find_map(|moment| write(&Arrival::at(moment, link, plan.term, rng), plan, rng))
 }
 
-fn write(arrival: &Arrival, plan: Plan, rng: &mut SeededRng) -> Option<Draft> {
+fn write(arrival: &Arrival, plan: AppendPlan, rng: &mut SeededRng) -> Option<Draft> {
     let Replication { leader, follower } = arrival.link;
     let value = |draft: &Draft| {
         if plan.asks_for_commit {
@@ -172,7 +172,7 @@ fn commit_text(commit_index: Index) -> String {
     format!("commitIndex {commit_index}")
 }
 
-fn question_text(arrival: &Arrival, plan: Plan) -> String {
+fn question_text(arrival: &Arrival, plan: AppendPlan) -> String {
     let Replication { leader, follower } = arrival.link;
     let message = arrival.message();
     let payload = match &arrival.sent_terms()[..] {
@@ -224,7 +224,7 @@ fn reason(arrival: &Arrival) -> String {
     }
 }
 
-fn answer(arrival: &Arrival, plan: Plan) -> String {
+fn answer(arrival: &Arrival, plan: AppendPlan) -> String {
     let follower = arrival.link.follower;
     let subject = if plan.term == MessageTerm::Higher {
         format!("[{follower}] first adopts the higher term {}. It", arrival.term())
@@ -287,7 +287,7 @@ fn effect_on_commit(arrival: &Arrival) -> String {
 }
 
 /// A mistake that gives the opposite reply.
-fn wrong_reply(arrival: &Arrival, plan: Plan) -> Option<Mistake> {
+fn wrong_reply(arrival: &Arrival, plan: AppendPlan) -> Option<Mistake> {
     let message = arrival.message();
     let (name, lesson) = if plan.effect == Effect::RejectedForTerm {
         ("replies without comparing terms", Lesson::LateMessages)

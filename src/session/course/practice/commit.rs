@@ -17,7 +17,7 @@ const RUNS_MAX: usize = 70;
 const UNWANTED_REJECTED_PERCENT: u64 = 95;
 
 #[derive(Clone, Copy)]
-pub(super) struct Plan {
+pub(super) struct CommitPlan {
     effect: Effect,
     /// How many choices are above the reply's index. Each effect has several counts, so that a count does not reveal it.
     choices_above_reply: usize,
@@ -36,7 +36,7 @@ enum Effect {
     RisesBelowReply,
 }
 
-impl Plan {
+impl CommitPlan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (effect, choices_above_reply) = weighted(
             rng,
@@ -61,7 +61,7 @@ impl Plan {
 pub(super) fn question(
     start: &Draft,
     leader: NodeId,
-    plan: Plan,
+    plan: CommitPlan,
     rng: &mut SeededRng,
 ) -> Option<Draft> {
     let mut elected = start.after_election(leader);
@@ -213,7 +213,7 @@ impl Reply {
     }
 
     /// Whether the answer has an unwanted rank among the stated indexes. No rank may be right in most problems.
-    fn has_unwanted_rank(&self, plan: Plan) -> bool {
+    fn has_unwanted_rank(&self, plan: CommitPlan) -> bool {
         let right = self.new_commit();
         let leader = self.before.server(self.leader);
         let mut stated: BTreeSet<_> =
@@ -228,7 +228,7 @@ impl Reply {
         }
     }
 
-    fn choices(&self, plan: Plan, rng: &mut SeededRng) -> Option<Choices> {
+    fn choices(&self, plan: CommitPlan, rng: &mut SeededRng) -> Option<Choices> {
         let right = self.new_commit();
         if self.effect() != plan.effect
             || (self.has_unwanted_rank(plan) && rng.percent(UNWANTED_REJECTED_PERCENT))

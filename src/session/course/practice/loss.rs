@@ -17,7 +17,7 @@ const USUAL_CASE_KEPT_PERCENT: u64 = 45;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent property of the logs")]
-pub(super) struct Plan {
+pub(super) struct LossPlan {
     is_lost: bool,
     /// Whether some log has a higher term at the entry's index.
     has_higher_term_in_column: bool,
@@ -38,7 +38,7 @@ enum Threat {
     High,
 }
 
-impl Plan {
+impl LossPlan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let is_lost = rng.percent(50);
         let has_higher_term_in_column = rng.percent(50);
@@ -87,7 +87,7 @@ pub(super) struct Case {
 impl Case {
     /// Picks an entry that suits the plan. Entries whose fate takes several elections to explain are left out, because
     /// the reason would not fit on a page.
-    pub(super) fn draw(tree: &LogTree, plan: Plan, rng: &mut SeededRng) -> Option<Self> {
+    pub(super) fn draw(tree: &LogTree, plan: LossPlan, rng: &mut SeededRng) -> Option<Self> {
         // Most logs are rejected, so the quickest test comes first.
         if is_last_term_rare(tree) != plan.is_last_term_rare {
             return None;
@@ -110,7 +110,7 @@ impl Case {
         (is_bare_majority != plan.is_lost || rng.percent(USUAL_CASE_KEPT_PERCENT)).then_some(case)
     }
 
-    fn plan(self, tree: &LogTree) -> Plan {
+    fn plan(self, tree: &LogTree) -> LossPlan {
         let LogEnd { index, term } = self.entry;
         let rivals_log = tree.log(self.rival);
         let threat = if rivals_log.term <= term {
@@ -121,7 +121,7 @@ impl Case {
             Threat::Unclear
         };
         let mut logs = tree.logs.iter().filter(|log| log.index >= index);
-        Plan {
+        LossPlan {
             is_lost: self.guard.is_none(),
             has_higher_term_in_column: logs.any(|log| tree.entry_at(*log, index).term > term),
             has_holder_ending_in_its_term: self.holders.iter().any(|it| tree.log(it).term == term),

@@ -4,7 +4,7 @@
 //! and [`votes`], [`append`], [`repair`], [`commit`], [`loss`] and [`possible_logs`] each write one question about them.
 //! They write into a [`Draft`], which runs each statement on a cluster, so an answer describes what the play then shows.
 //!
-//! With random logs, simple shortcuts such as "pick the larger number" would usually be right. So a [`Plan`] first decides
+//! With random logs, simple shortcuts such as "pick the larger number" would usually be right. So a [`ProblemPlan`] first decides
 //! what each answer is like, and on which side of it the wrong [`choices`] lie. Logs are drawn until they allow that.
 
 mod append;
@@ -30,7 +30,7 @@ use crate::sim::play::names::is_number;
 use crate::sim::play::{Instruction, Play, parse_play};
 use draft::Draft;
 use logs::term_list;
-use plan::{Cast, Plan};
+use plan::{Cast, ProblemPlan};
 use std::fmt;
 
 /// The word with which the name of every problem begins.
@@ -116,7 +116,7 @@ impl Problem {
     /// Generates the text of the problem's play.
     pub fn text(self) -> String {
         let mut rng = rng(self.number);
-        let mut plan = Plan::draw(&mut rng);
+        let mut plan = ProblemPlan::draw(&mut rng);
         let (mut lines, questions) = loop {
             match self.try_plan(&plan, &mut rng) {
                 Some(problem) => break problem,
@@ -143,7 +143,11 @@ impl Problem {
     }
 
     /// Returns the header and the questions, or `None` if no logs were found that suit the plan.
-    fn try_plan(self, plan: &Plan, rng: &mut SeededRng) -> Option<(Vec<String>, Vec<Draft>)> {
+    fn try_plan(
+        self,
+        plan: &ProblemPlan,
+        rng: &mut SeededRng,
+    ) -> Option<(Vec<String>, Vec<Draft>)> {
         let mut failed_runs = 0;
         for _ in 0..plan.logs_max() {
             let (tree, term) = logs::draw(rng);

@@ -18,12 +18,12 @@ const LOGS_MAX: usize = 1_500;
 const RELAXED_LOGS_MAX: usize = 400;
 
 /// What the questions should show. Each part is drawn at random, so that the answers vary between problems.
-pub(super) struct Plan {
-    votes: votes::Plan,
-    append: append::Plan,
-    repair: repair::Plan,
-    commit: commit::Plan,
-    loss: loss::Plan,
+pub(super) struct ProblemPlan {
+    votes: votes::VotesPlan,
+    append: append::AppendPlan,
+    repair: repair::RepairPlan,
+    commit: commit::CommitPlan,
+    loss: loss::LossPlan,
     failures: usize,
 }
 
@@ -41,14 +41,14 @@ pub(super) struct Cast<'a> {
     loss: loss::Case,
 }
 
-impl Plan {
+impl ProblemPlan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         Self {
-            votes: votes::Plan::draw(rng),
-            append: append::Plan::draw(rng),
-            repair: repair::Plan::draw(rng),
-            commit: commit::Plan::draw(rng),
-            loss: loss::Plan::draw(rng),
+            votes: votes::VotesPlan::draw(rng),
+            append: append::AppendPlan::draw(rng),
+            repair: repair::RepairPlan::draw(rng),
+            commit: commit::CommitPlan::draw(rng),
+            loss: loss::LossPlan::draw(rng),
             failures: 0,
         }
     }
@@ -66,9 +66,9 @@ impl Plan {
     /// those stay balanced. The weights of the others allow for being drawn again.
     pub(super) fn fallback(self, rng: &mut SeededRng) -> Self {
         let mut plan = Self {
-            votes: votes::Plan::draw(rng),
-            append: append::Plan::draw(rng),
-            repair: repair::Plan::draw(rng),
+            votes: votes::VotesPlan::draw(rng),
+            append: append::AppendPlan::draw(rng),
+            repair: repair::RepairPlan::draw(rng),
             failures: self.failures + 1,
             ..self
         };
@@ -102,7 +102,7 @@ impl Plan {
 impl<'a> Cast<'a> {
     /// Chooses servers whose logs suit the plan, or returns `None` if there are none. Most logs fail here, which is much
     /// quicker than running a cluster.
-    pub(super) fn draw(tree: &'a LogTree, plan: &Plan, rng: &mut SeededRng) -> Option<Self> {
+    pub(super) fn draw(tree: &'a LogTree, plan: &ProblemPlan, rng: &mut SeededRng) -> Option<Self> {
         let loss = loss::Case::draw(tree, plan.loss, rng)?;
         let mut candidates = shuffled(rng, tree.servers());
         candidates.retain(|it| loss.holders.contains(*it) || !tree.votes(*it).is_enough());

@@ -20,14 +20,14 @@ enum Difference {
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Plan {
+pub(super) struct RepairPlan {
     difference: Difference,
     /// How the wrong numbers of rejections and of deleted entries compare with the right ones.
     wrong_rejections: Ordering,
     wrong_deletions: Ordering,
 }
 
-impl Plan {
+impl RepairPlan {
     /// The weights make each wrong number too high about half of the time, although it must be if the right one is zero.
     /// Combinations in which the sum of the two numbers would reveal the answer are rare or left out: see
     /// [`Repair::mistakes`].
@@ -111,7 +111,11 @@ impl Repair {
     ///
     /// In the right choice, the rejections and the entries before the first deleted one usually add up to the length of the
     /// leader's log. This prefers mistakes that give a wrong choice the same sum, so that the sum does not reveal the answer.
-    fn mistakes(&self, plan: Plan, rng: &mut SeededRng) -> ((u64, Mistake), (Deletion, Mistake)) {
+    fn mistakes(
+        &self,
+        plan: RepairPlan,
+        rng: &mut SeededRng,
+    ) -> ((u64, Mistake), (Deletion, Mistake)) {
         let deletions = self.wrong_deletions(plan.wrong_deletions);
         let mut pairs = Vec::new();
         for count in self.wrong_rejections(plan.wrong_rejections) {
@@ -197,8 +201,13 @@ impl Repair {
     }
 }
 
-/// The link must [suit](Plan::suits) the plan.
-pub(super) fn question(start: &Draft, link: Replication, plan: Plan, rng: &mut SeededRng) -> Draft {
+/// The link must [suit](RepairPlan::suits) the plan.
+pub(super) fn question(
+    start: &Draft,
+    link: Replication,
+    plan: RepairPlan,
+    rng: &mut SeededRng,
+) -> Draft {
     let Replication { leader, follower } = link;
     let mut draft = start.after_election(leader);
     let repair = Repair::run(&mut draft.clone(), link);

@@ -28,14 +28,14 @@ const BELIEFS_ABOUT_LOGS: [Belief; 4] = [
 ];
 
 #[derive(Clone, Copy)]
-pub(super) struct Plan {
+pub(super) struct VotesPlan {
     /// If this is set, a rival has campaigned first: in the candidate's term for `MayVoteTwice`, or else in the one before.
     belief_about_votes: Option<Belief>,
     /// Whether each of the two mistakes gives the candidate more votes, or fewer.
     adds_votes: [bool; 2],
 }
 
-impl Plan {
+impl VotesPlan {
     pub(super) fn draw(rng: &mut SeededRng) -> Self {
         let (belief_about_votes, first_adds_votes) = weighted(
             rng,
@@ -66,7 +66,7 @@ impl<'a> Election<'a> {
     pub(super) fn draw(
         tree: &'a LogTree,
         candidate: NodeId,
-        plan: Plan,
+        plan: VotesPlan,
         rng: &mut SeededRng,
     ) -> Option<Self> {
         let others = || tree.servers().filter(|it| *it != candidate);
@@ -82,7 +82,7 @@ impl<'a> Election<'a> {
         shuffled(rng, elections).into_iter().find(|election| election.suits(plan))
     }
 
-    fn suits(self, plan: Plan) -> bool {
+    fn suits(self, plan: VotesPlan) -> bool {
         let [first, second] = self.beliefs.map(|belief| self.changed_by(&[belief]));
         let adds_votes = |belief| self.supporters(&[belief]).len() > self.supporters(&[]).len();
         !first.is_empty()

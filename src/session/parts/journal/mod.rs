@@ -27,7 +27,7 @@ pub(in crate::session) mod repeating;
 pub(in crate::session) mod session_line;
 
 use super::history::ObservedHistory;
-use super::story::Story;
+use super::playhead::Playhead;
 use super::student::Student;
 use crate::raft::text::visible;
 use crate::sim::cluster::{Action, Setup};
@@ -55,7 +55,7 @@ pub(in crate::session) struct SessionState<'a> {
     pub setup: &'a Setup,
     pub own_logs: Option<&'a Logs>,
     pub history: &'a ObservedHistory,
-    pub story: &'a Story,
+    pub playhead: &'a Playhead,
     pub student: &'a Student,
     /// Whether the student says that the current task cannot be done.
     pub claims_impossible: bool,
@@ -258,8 +258,8 @@ impl Journal {
         // Logs that the user has typed or edited are worth keeping, even if nothing was done with them. So is a
         // practice problem, which may have been picked at random.
         let is_blank = tree.is_blank() & session.own_logs.is_none()
-            && !session.story.is_what_if()
-            && !session.story.is_problem();
+            && !session.playhead.is_what_if()
+            && !session.playhead.is_problem();
         // After a reload, write even an empty run, or the session file would keep the play's old version.
         let has_file = self.written.is_some() || self.file.is_some();
         if session.is_opening || (!has_file && is_blank) {
@@ -362,7 +362,7 @@ impl SessionWriter {
         for end in history.started_over_at() {
             self.write_line(SessionLine::StartedOver(self.step_number(*end, tree)));
         }
-        if let Some(end) = session.story.narrated_end() {
+        if let Some(end) = session.playhead.narrated_end() {
             self.write_line(SessionLine::NarratedEnd(self.step_number(end, tree)));
         }
         if session.claims_impossible {
@@ -372,7 +372,7 @@ impl SessionWriter {
         if let Some(mark) = self.saved_mark(history) {
             self.write_line(SessionLine::ReturnMark(mark));
         }
-        let position = session.story.position();
+        let position = session.playhead.position();
         let lost_count = history.feed().lost().len();
         let line = if is_unfinished {
             Here { step: self.numbers.last(), end_step: 0, hash: 0, position, lost_count }
@@ -395,7 +395,7 @@ impl SessionWriter {
         for answer in student.unseen_answers() {
             self.write_line(SessionLine::Unseen(*answer));
         }
-        if student.guesses().is_empty() || !session.story.is_problem() {
+        if student.guesses().is_empty() || !session.playhead.is_problem() {
             return;
         }
         for (question, guesses) in student.guesses() {
@@ -533,7 +533,7 @@ impl SessionWriter {
 /// The start of a session: the open play and the setup.
 fn header(session: &SessionState<'_>) -> String {
     let mut text = format!("{MAGIC} {HELP}");
-    if let Some(open) = session.story.play() {
+    if let Some(open) = session.playhead.play() {
         let _ = writeln!(text, "{}", SessionLine::PlayName(&visible(&open.name)));
         let play = &open.play;
         let header = header_text(play.title.as_deref(), play.about.as_deref(), &play.setup);

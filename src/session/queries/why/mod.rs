@@ -104,7 +104,7 @@ impl<'a> Explainer<'a> {
                 .is_some_and(|run| run.contains(event, self.history.feed()))
         {
             Actor::SavedRun
-        } else if self.outlook.narrator.story.play().is_none() {
+        } else if self.outlook.narrator.playhead.play().is_none() {
             Actor::You
         } else {
             Actor::Person

@@ -309,7 +309,8 @@ impl Simulation {
                 self.narrator().next_statement().is_none_or(|next| next.place.line >= *line)
             }
             At::Mark(name) => {
-                let done = self.story.statements().get(..self.story.position()).unwrap_or_default();
+                let done =
+                    self.playhead.statements().get(..self.playhead.position()).unwrap_or_default();
                 done.last().is_some_and(|last| last.what == Instruction::Mark(Arc::clone(name)))
             }
         }

@@ -383,7 +383,7 @@ impl OldSession {
         let ends = self.started_over_at.iter().filter_map(|end| self.moment(*end)).collect();
         simulation.history.put_started_over_at(ends);
         if let Some(position) = self.position {
-            simulation.story.set_position(position);
+            simulation.playhead.set_position(position);
         }
         if is_same_run { Ok(()) } else { Err(OpenError::Otherwise) }
     }

@@ -2,7 +2,7 @@
 //!
 //! Nothing here reads a file: `tui::frontends::terminal::watching` does.
 
-pub(crate) use crate::session::parts::story::file::{PlayFile, Version};
+pub(crate) use crate::session::parts::playhead::file::{PlayFile, Version};
 
 use super::{At, OpenError, Opening, SLICE_STEPS};
 use crate::session::parts::journal::MAGIC;
@@ -28,19 +28,19 @@ pub fn watch(simulation: &mut Simulation, path: String, text: &[u8]) {
     if !text.starts_with(MAGIC.as_bytes()) {
         let opened = Version::of(text);
         let noticed = (!text.is_empty()).then_some(opened);
-        simulation.story.set_file(PlayFile { path, opened, noticed });
+        simulation.playhead.set_file(PlayFile { path, opened, noticed });
         simulation.longer_version = None;
     }
 }
 
 pub(crate) fn file_of(simulation: &Simulation) -> Option<&PlayFile> {
-    simulation.story.file()
+    simulation.playhead.file()
 }
 
 /// Records the latest version of the file that the user knows of.
 pub(crate) fn notice(simulation: &mut Simulation, version: Option<Version>) {
-    if let Some(file) = simulation.story.file() {
-        simulation.story.set_file(PlayFile { noticed: version, ..file.clone() });
+    if let Some(file) = simulation.playhead.file() {
+        simulation.playhead.set_file(PlayFile { noticed: version, ..file.clone() });
     }
 }
 
@@ -63,7 +63,7 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
         }
         _ => old,
     };
-    let is_between_texts = old.page().is_none() && old.story.position() > 0;
+    let is_between_texts = old.page().is_none() && old.playhead.position() > 0;
     let unit = if is_between_texts { Unit::Statement } else { Unit::Text };
     let bookmark = Bookmark::of(old, unit);
     let is_saved_run = unit == Unit::Text
@@ -71,13 +71,13 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     let (indexes, new_stops) = stops(new, unit);
     let position =
         if is_saved_run || (is_between_texts && old.narrator().next_statement().is_none()) {
-            new.story.statements().len()
+            new.playhead.statements().len()
         } else {
             indexes[..bookmark.find_in(&new_stops)].last().map_or(0, |index| index + 1)
         };
     copy_guesses(new, old);
     let is_shorter = if is_saved_run {
-        new.story.statements().len() < old.story.statements().len()
+        new.playhead.statements().len() < old.playhead.statements().len()
     } else {
         new_stops.len() < bookmark.stops.len()
     };
@@ -94,15 +94,15 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
 
 /// Keeps the guesses at the questions that have not changed.
 fn copy_guesses(new: &mut Simulation, old: &Simulation) {
-    let new_indexes = new.story.text_indexes().to_vec();
+    let new_indexes = new.playhead.text_indexes().to_vec();
     let mut candidates = new_indexes.as_slice();
-    for &index in old.story.text_indexes() {
+    for &index in old.playhead.text_indexes() {
         let question = old.quiz().question(index);
         if let Some(guesses) = old.student.guesses().get(&index)
             && let Some(found) =
                 candidates.iter().position(|new_index| new.quiz().question(*new_index) == question)
         {
-            new.student.set_guesses(&new.story, candidates[found], *guesses);
+            new.student.set_guesses(&new.playhead, candidates[found], *guesses);
             if old.page().is_some_and(|page| is_answer_to(old, page, index)) {
                 new.note_reply_as_read(candidates[found]);
             }
@@ -112,7 +112,7 @@ fn copy_guesses(new: &mut Simulation, old: &Simulation) {
 }
 
 fn is_answer_to(simulation: &Simulation, page: Page, question: usize) -> bool {
-    matches!(page, Page::Text(index) if asked(simulation.story.statements(), index) == Some(question))
+    matches!(page, Page::Text(index) if asked(simulation.playhead.statements(), index) == Some(question))
 }
 
 /// The state of running a reloaded play up to where the user was in its old version.
@@ -136,7 +136,7 @@ impl Reopening {
     ) -> Result<bool, OpenError> {
         let mut budget = steps;
         while budget > 0 {
-            let next = simulation.story.next_statement(simulation.view().rules());
+            let next = simulation.playhead.next_statement(simulation.view().rules());
             if simulation.player.is_running() {
                 if let Err(failure) = simulation.work_within_budget(SLICE_STEPS, &mut budget) {
                     self.failure.get_or_insert(failure);
@@ -172,9 +172,9 @@ enum Unit {
 /// Lists the places at which the user can stop, as statement indexes and as the strings that identify them after an
 /// edit.
 fn stops(simulation: &Simulation, unit: Unit) -> (Vec<usize>, Vec<String>) {
-    let statements = simulation.story.statements().iter().enumerate();
+    let statements = simulation.playhead.statements().iter().enumerate();
     let stop = |(index, statement)| match unit {
-        Unit::Text => Some((index, simulation.story.text_under_any_rules(index)?.to_owned())),
+        Unit::Text => Some((index, simulation.playhead.text_under_any_rules(index)?.to_owned())),
         Unit::Statement => Some((index, statement_text(statement))),
     };
     statements.filter_map(stop).unzip()
@@ -197,7 +197,7 @@ impl Bookmark {
         let (indexes, stops) = stops(simulation, unit);
         Self {
             stops,
-            reached: indexes.partition_point(|index| *index < simulation.story.position()),
+            reached: indexes.partition_point(|index| *index < simulation.playhead.position()),
         }
     }
 

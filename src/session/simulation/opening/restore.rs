@@ -161,7 +161,7 @@ impl SessionReplay {
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),
             SessionLine::Impossible => self.claims_impossible = true,
             SessionLine::Guess(question, guesses) => {
-                simulation.student.set_guesses(&simulation.story, question, guesses);
+                simulation.student.set_guesses(&simulation.playhead, question, guesses);
             }
             SessionLine::ReplyRead(answer) => simulation.student.mark_reply_read(answer),
             SessionLine::Unseen(answer) => simulation.student.mark_answer_unseen(answer),
@@ -249,7 +249,7 @@ impl SessionReplay {
         simulation.history.set_lost(lost);
         let ends = self.started_over_at.iter().filter_map(|end| self.numbers.moment(*end));
         simulation.history.put_started_over_at(ends.collect());
-        simulation.story.set_position(here.position);
+        simulation.playhead.set_position(here.position);
         if self.claims_impossible {
             simulation.restore_claim().map_err(OpenError::Lost)?;
         }

@@ -1,7 +1,7 @@
 //! Decides who can win the next election: by the logs alone, and with the given terms, votes and faults.
 
 use super::start::{PresetRoles, Start};
-use super::{Answers, Row, Subject, Verdict};
+use super::{AnswerRow, Answers, Subject, Verdict};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Tally;
 use crate::raft::text::join_with;
@@ -128,7 +128,7 @@ pub(super) fn election_row(
     tree: &LogTree,
     start: Option<&Start>,
     server: NodeId,
-) -> Row {
+) -> AnswerRow {
     let by_logs = tree.votes(server);
     let total = tree.logs.len();
     let election =
@@ -166,7 +166,7 @@ pub(super) fn election_row(
     };
     let verdict = if wins { Verdict::Yes } else { Verdict::No };
     let needed = by_logs.needed();
-    Row {
+    AnswerRow {
         subject: Subject::Election(server),
         verdict,
         heading: (server == NodeId(1)).then(|| {

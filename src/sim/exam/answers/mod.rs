@@ -65,7 +65,7 @@ pub enum Subject {
 /// One answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub struct Row {
+pub struct AnswerRow {
     pub subject: Subject,
     pub verdict: Verdict,
     /// The question to print above this row. Only the first row for each question has one.
@@ -97,7 +97,7 @@ pub struct Answers {
     edit: Option<Box<(Logs, Logs)>>,
     run: RunFacts,
     /// The rows about entries in the given state. They are kept, because leaders make them costly.
-    entry_rows: Vec<Row>,
+    entry_rows: Vec<AnswerRow>,
 }
 
 impl Answers {
@@ -175,7 +175,7 @@ impl Answers {
 
     /// Returns the answers about the logs alone. The first row says whether they can occur. Unless the answer is no, one
     /// row per server follows, and then the rows about entries.
-    pub fn rows(&self) -> Vec<Row> {
+    pub fn rows(&self) -> Vec<AnswerRow> {
         let mut text = self.occurrence_text();
         if self.occurs() != Verdict::No
             && let Some(objection) = self.logs.leader().and_then(|leader| self.objection_to(leader))
@@ -192,7 +192,7 @@ impl Answers {
 
     /// Like [`Self::rows`], but about the whole state. The first row also judges the given terms, votes, commit indexes and
     /// leader. The elections respect them, and the crashes and cuts. The rows about entries allow for what leaders can still do.
-    pub fn rows_in_state(&self) -> Vec<Row> {
+    pub fn rows_in_state(&self) -> Vec<AnswerRow> {
         let (verdict, text) = self.state_verdict(&self.logs_clause());
         let mut rows = vec![self.occurrence_row(verdict, text)];
         if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs()
@@ -209,11 +209,11 @@ impl Answers {
         rows
     }
 
-    fn occurrence_row(&self, verdict: Verdict, mut text: String) -> Row {
+    fn occurrence_row(&self, verdict: Verdict, mut text: String) -> AnswerRow {
         if verdict == Verdict::No && self.logs.guess().is_some() {
             text.push_str(" Your text may have been misread: check the line \"Read as\".");
         }
-        Row {
+        AnswerRow {
             subject: Subject::Occurrence,
             verdict,
             heading: None,
@@ -226,7 +226,7 @@ impl Answers {
     }
 
     /// The verdict on the whole state, without the one on the logs alone.
-    pub(crate) fn brief_verdict(&self) -> Row {
+    pub(crate) fn brief_verdict(&self) -> AnswerRow {
         let (verdict, text) = self.state_verdict("");
         self.occurrence_row(verdict, text)
     }

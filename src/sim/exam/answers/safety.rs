@@ -2,7 +2,7 @@
 //! [`crate::sim::explain::facts::future`] has the reasoning.
 
 use super::moment::RunFacts;
-use super::{Answers, Row, Subject, Verdict};
+use super::{AnswerRow, Answers, Subject, Verdict};
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::Role;
 use crate::raft::node::event::words::entries;
@@ -31,7 +31,7 @@ pub(super) fn entry_rows(
     tree: &LogTree,
     openings: &[Future],
     run: &RunFacts,
-) -> Vec<Row> {
+) -> Vec<AnswerRow> {
     let (safe, survivors) = safe_and_surviving(tree, openings);
     let certain = run.moment.as_ref().map_or(LogEnd::EMPTY, |moment| moment.safe);
     let is_model_certain = run.obstacle.is_none() && run.uncertainty.is_none();
@@ -61,7 +61,7 @@ pub(super) fn entry_rows(
         } else {
             (Verdict::No, "can be lost", describe_loss(logs, tree, openings, entry, them))
         };
-        rows.push(Row {
+        rows.push(AnswerRow {
             subject: Subject::Entries(term, first, last),
             verdict,
             heading: rows.is_empty().then(|| "Which entries are safe?".to_owned()),

@@ -4,7 +4,7 @@ use super::cursor::Cursor;
 use super::expected::{Expected, Vocabulary};
 use super::outline::{OutlineItem, TokenSpan};
 use super::scope::Scope;
-use super::typed::{Source, read_prompt_statement};
+use super::typed::{TextSource, read_prompt_statement};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{
     Instruction, REPEATED_BYTES_MAX, SESSION_STATEMENTS_MAX, STATEMENTS_MAX, SourcePosition,
@@ -84,8 +84,8 @@ impl<'t> Expander<'t> {
             return Ok(());
         }
         let instruction = match self.scope.source {
-            Source::Play => read_ignoring_case(&tokens, span.end, &self.scope)?,
-            Source::Prompt { leader } => {
+            TextSource::Play => read_ignoring_case(&tokens, span.end, &self.scope)?,
+            TextSource::Prompt { leader } => {
                 // `leader` can stand for the current leader only in the first statement, because that statement may
                 // change the leader.
                 let leader = leader.filter(|_| self.statements.is_empty() && iteration.is_none());

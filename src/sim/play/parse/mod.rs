@@ -43,7 +43,7 @@ use pasted::normalize;
 pub use pasted::with_lf_line_ends;
 pub use recovery::syntax_errors;
 use scope::Scope;
-pub(crate) use typed::Source;
+pub(crate) use typed::TextSource;
 
 pub fn parse_play(text: &str) -> Result<Play, ParseError> {
     parse_play_with_defaults(text, &Setup::default())
@@ -125,11 +125,11 @@ pub fn parse_line(
     setup: &Setup,
     names: &NamesInUse,
 ) -> Result<Vec<Statement>, ParseError> {
-    parse_line_from(Source::Play, text, setup, names)
+    parse_line_from(TextSource::Play, text, setup, names)
 }
 
 pub(crate) fn parse_line_from(
-    source: Source,
+    source: TextSource,
     text: &str,
     setup: &Setup,
     names: &NamesInUse,

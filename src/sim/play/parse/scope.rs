@@ -1,6 +1,6 @@
 //! Parser scope: the nodes, request names and marks that a statement may refer to.
 
-use super::typed::Source;
+use super::typed::TextSource;
 use crate::sim::play::names::NamesInUse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ pub struct Scope {
     pub names: NamesInUse,
     /// Marks that earlier statements have set.
     pub marks: BTreeSet<Arc<str>>,
-    pub(super) source: Source,
+    pub(super) source: TextSource,
 }
 
 impl Scope {
@@ -23,7 +23,7 @@ impl Scope {
             nodes: nodes.max(names.servers()),
             names,
             marks: BTreeSet::new(),
-            source: Source::Play,
+            source: TextSource::Play,
         }
     }
 }

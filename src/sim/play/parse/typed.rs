@@ -18,7 +18,7 @@ const REPLACEMENTS_MAX: usize = 16;
 
 /// Where a text comes from.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Source {
+pub(crate) enum TextSource {
     Play,
     Prompt { leader: Option<NodeId> },
 }

@@ -16,7 +16,7 @@ use ratatui::layout::{Position, Rect};
 const WIDTH_WITH_DETAILS: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
 
-struct Row<'a> {
+struct MessageRow<'a> {
     /// `m7`, or a request's `r7`.
     number: String,
     /// The sender and the receiver.
@@ -32,7 +32,7 @@ enum State<'a> {
     Lost,
 }
 
-impl<'a> Row<'a> {
+impl<'a> MessageRow<'a> {
     fn in_flight(view: &View<'_>, flight: &'a InFlight) -> Self {
         Self {
             number: flight.number.to_string(),
@@ -87,11 +87,13 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let extent = extent(view, list);
     let scroll = view.ui.visible_scroll(Pane::Messages, extent);
     // The lost messages follow those in flight.
-    let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
+    let in_flight =
+        view.cluster.flights_by_arrival(scroll.top).map(|it| MessageRow::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
-    let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
+    let lost = view.simulation.feed().lost().skip(lost_above).map(MessageRow::lost);
     let answers_above = scroll.top.saturating_sub(view.first_answer_row());
-    let answers = view.answers_in_flight().skip(answers_above).map(|it| Row::answer(view, it));
+    let answers =
+        view.answers_in_flight().skip(answers_above).map(|it| MessageRow::answer(view, it));
     // After a step, a wire shows that step's message, and a highlighted row would compete with it.
     let highlights_cursor = view.stepped_rpc().is_none();
     for (line, row) in (0..list.height).zip(in_flight.chain(lost).chain(answers).take(extent.page))
@@ -114,7 +116,7 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
 
 fn draw_row(
     view: &View<'_>,
-    row: &Row<'_>,
+    row: &MessageRow<'_>,
     is_highlighted: bool,
     is_wide: bool,
     pen: &mut Pen<'_>,

@@ -34,7 +34,7 @@ pub(super) struct VisibleKeys<'a> {
     pub(super) cursor: Option<usize>,
 }
 
-pub(super) struct Row {
+pub(super) struct TableRow {
     /// The position of the key that this row is about.
     pub(super) position: Option<usize>,
     /// Each text with its first column.
@@ -67,7 +67,7 @@ impl<'a> Table<'_, 'a> {
         }
     }
 
-    pub(super) fn rows(&self) -> Vec<Row> {
+    pub(super) fn rows(&self) -> Vec<TableRow> {
         let width = self.area.width;
         let values = self.values(width);
         let longest = values.iter().map(KeyValues::width).max().unwrap_or(0);
@@ -173,10 +173,10 @@ impl<'a> Table<'_, 'a> {
         values: &[KeyValues<'_>],
         groups: &[Column],
         left: u16,
-    ) -> Vec<Row> {
+    ) -> Vec<TableRow> {
         let theme = self.view.theme;
         let row = |position, name: Span<'static>, cell: &dyn Fn(&Column) -> Span<'static>| {
-            let mut row = Row { position, cells: vec![(1, name)] };
+            let mut row = TableRow { position, cells: vec![(1, name)] };
             let mut x = left;
             for column in groups {
                 row.cells.push((x, cell(column)));
@@ -227,7 +227,7 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// A row for each value of each key. If the values do not fit beside their key, they go below it.
-    fn layout_in_rows(&self, label_width: u16, longest: u16) -> Vec<Row> {
+    fn layout_in_rows(&self, label_width: u16, longest: u16) -> Vec<TableRow> {
         let (theme, width) = (self.view.theme, self.area.width);
         let names = self.key_names(width.saturating_sub(1));
         let short_names = names.iter().map(|name| columns(name)).filter(|it| *it <= width / 3);
@@ -246,11 +246,11 @@ impl<'a> Table<'_, 'a> {
             let row = |(label, servers)| {
                 let label = (x, Span::styled(label, theme.label()));
                 let value = (x + label_width, self.value(&values, servers, value_width));
-                Row { position, cells: vec![label, value] }
+                TableRow { position, cells: vec![label, value] }
             };
             let mut block: Vec<_> = self.labels(key).map(row).collect();
             if !is_beside {
-                block.insert(0, Row { position, cells: Vec::new() });
+                block.insert(0, TableRow { position, cells: Vec::new() });
             }
             block[0].cells.insert(0, (1, Span::styled(name, theme.loud().bold())));
             blocks.push(block);
@@ -266,7 +266,7 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// A row for each lastApplied, with the names of its servers at `x`.
-    fn applied_rows(&self, x: u16, label_width: u16) -> Vec<Row> {
+    fn applied_rows(&self, x: u16, label_width: u16) -> Vec<TableRow> {
         let label = |text: String| Span::styled(text, self.view.theme.label());
         let servers = self.view.seen_nodes().map(NodeView::id);
         let groups =
@@ -277,14 +277,14 @@ impl<'a> Table<'_, 'a> {
         let mut name = Some((1, label(APPLIED.to_owned())));
         let row = |(index, servers)| {
             let cells = [(x, label(group_name(self.view, servers))), (index_x, index)];
-            Row { position: None, cells: name.take().into_iter().chain(cells).collect() }
+            TableRow { position: None, cells: name.take().into_iter().chain(cells).collect() }
         };
         groups.into_iter().map(row).collect()
     }
 
     /// Keeps the rows of as many keys as fit, including the one at the cursor, and counts the rest in a last row.
-    fn fit(&self, mut blocks: Vec<Vec<Row>>) -> Vec<Row> {
-        let row_count = |blocks: &[Vec<Row>]| blocks.iter().map(Vec::len).sum::<usize>();
+    fn fit(&self, mut blocks: Vec<Vec<TableRow>>) -> Vec<TableRow> {
+        let row_count = |blocks: &[Vec<TableRow>]| blocks.iter().map(Vec::len).sum::<usize>();
         if blocks.len() == self.visible.count && row_count(&blocks) <= self.area.height.into() {
             return blocks.into_iter().flatten().collect();
         }
@@ -305,7 +305,7 @@ impl<'a> Table<'_, 'a> {
             note = format!("+{values} {note}");
             rows.truncate(height);
         }
-        rows.push(Row {
+        rows.push(TableRow {
             position: None,
             cells: vec![(1, Span::styled(note, self.view.theme.loud()))],
         });

@@ -1,6 +1,6 @@
 //! The keys for the clock.
 
-use crate::tui::features::lesson::keys::shows_story_page;
+use crate::tui::features::lesson::keys::shows_play_page;
 use crate::tui::features::what_if;
 use crate::tui::view_model::keymap::row::prelude::*;
 
@@ -17,7 +17,7 @@ pub(crate) const RUN_OR_PAUSE: KeyBinding = row(
 .help("run or pause the clock, except while a play shows one of its pages")
 .has_priority(|view| {
     view.ui.clock.is_running()
-        || !(shows_story_page(view) || what_if::answer_keys::are_presented(view))
+        || !(shows_play_page(view) || what_if::answer_keys::are_presented(view))
 })
 .footer(2);
 

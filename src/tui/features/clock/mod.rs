@@ -17,7 +17,7 @@ pub(crate) fn run_or_pause(app: &mut App) {
         && view.setup().node.election_ticks.is_none()
         && app.simulation.chaos().is_none()
         && app.simulation.outlook().repeated_action().is_none()
-        && !app.simulation.outlook().would_leave_story();
+        && !app.simulation.outlook().would_leave_play();
     if app.ui.clock.is_running() && is_stuck {
         app.ui.status.say(NO_TIMERS);
     }

@@ -176,15 +176,15 @@ pub(crate) const fn withheld_at_question(keys: &'static [(Key, KeyHandler)]) -> 
 
 /// Whether starting the clock would close a page of the play. Pages of tasks and saved runs do not count, because the
 /// clock is meant to run there.
-pub(crate) fn shows_story_page(view: &View<'_>) -> bool {
-    let is_part_of_story = view.simulation.page().is_some_and(|page| {
+pub(crate) fn shows_play_page(view: &View<'_>) -> bool {
+    let is_part_of_play = view.simulation.page().is_some_and(|page| {
         page.is_animation()
             || matches!(
                 page,
                 Page::Introduction | Page::Text(_) | Page::Question(_) | Page::Reply(_)
             )
     });
-    is_part_of_story && !view.ui.lesson.is_closed()
+    is_part_of_play && !view.ui.lesson.is_closed()
 }
 
 pub(crate) fn shows_choices(view: &View<'_>) -> bool {

@@ -23,7 +23,7 @@ use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
-use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, prose};
+use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, page_text};
 use solution::solution_steps;
 use state::{TextState, WarnedKey};
 
@@ -83,7 +83,7 @@ fn select_server_named_in_text(app: &mut App) {
     let is_lecture = narrator.chapter().is_some();
     // In a lecture, the audience's suggestions are tried on the leader.
     let leader = app.simulation.view().leader().filter(|_| is_lecture);
-    if let Some(server) = leader.or_else(|| prose::first_server_named(text)) {
+    if let Some(server) = leader.or_else(|| page_text::first_server_named(text)) {
         app.ui.selection.select(server, app.simulation.view().node_count());
     }
 }

@@ -12,7 +12,7 @@ use crate::tui::features::lesson::tasks;
 use crate::tui::features::{actions, alarm};
 use crate::tui::state::{App, Overlay, Pane, PromptKind};
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
-use crate::tui::view_model::{KeyResult, prose};
+use crate::tui::view_model::{KeyResult, page_text};
 use draw::{ListLine, find_line, play_name, selected_line};
 use switchable::Feature;
 
@@ -34,7 +34,7 @@ fn line_of_named_rule(app: &App) -> Option<usize> {
     // The rule may be the answer to a question.
     let (open_play, _) = app.simulation.play().filter(|_| app.view().shows().majority)?;
     let texts = open_play.play.statements.iter().filter_map(|statement| statement.what.words());
-    let mut words = texts.flat_map(|text| prose::hyphenated_words(text));
+    let mut words = texts.flat_map(|text| page_text::hyphenated_words(text));
     words.find_map(|word| find_line(|rule| rule.word == word))
 }
 

@@ -62,9 +62,9 @@ fn begin_run_ahead(simulation: &Simulation, name: &str) -> Result<RunAhead, Trav
         return begin_branch_text(simulation);
     }
     let narrator = simulation.narrator();
-    let is_in_story = narrator.has_own_pages() && !narrator.has_diverged();
-    // The slides of a story have all its pages anyway.
-    if is_in_story || simulation.attempt().is_some() {
+    let follows_play = narrator.has_own_pages() && !narrator.has_diverged();
+    // The slides of a play have all its pages anyway.
+    if follows_play || simulation.attempt().is_some() {
         return Ok(RunAhead::default());
     }
     RunAhead::begin(simulation)

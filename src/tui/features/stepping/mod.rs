@@ -190,7 +190,7 @@ fn is_drop(action: &Action) -> bool {
 /// Whether going forward only lets time pass. A play, chaos or a recorded action could contradict a prediction.
 fn is_predictable(simulation: &Simulation) -> bool {
     !simulation.narrator().can_continue()
-        && !simulation.outlook().would_leave_story()
+        && !simulation.outlook().would_leave_play()
         && !simulation.view().is_replay()
         && simulation.chaos().is_none()
         && simulation.outlook().repeated_action().is_none()

@@ -21,10 +21,10 @@ pub(crate) const NEW_BRANCH: &str = "a new branch begins here: B shows the other
 /// In the Now pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;
 
-/// Whether this action would start a new branch, other than by leaving a play's story.
+/// Whether this action would start a new branch, other than by leaving a play.
 pub(crate) fn would_fork(app: &App, action: Action) -> bool {
     let history = app.simulation.history();
-    history.would_fork(&Instruction::act(action)) && !app.simulation.outlook().would_leave_story()
+    history.would_fork(&Instruction::act(action)) && !app.simulation.outlook().would_leave_play()
 }
 
 /// Moves in time, by a tick, a step or an action.

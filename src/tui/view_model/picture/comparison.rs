@@ -10,7 +10,7 @@ use crate::raft::node::event::{PrevoteDenial, VoteDenial};
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::toolkit::picture::{Compared, Comparison};
 use crate::tui::view_model::View;
-use crate::tui::view_model::prose::Prose;
+use crate::tui::view_model::page_text::PageText;
 use crate::tui::view_model::subject::{FrameSubject, SubjectMessage, decisions};
 
 impl Comparison {
@@ -90,5 +90,5 @@ fn has_moved_on_from_repair(view: &View<'_>) -> bool {
     let events = view.simulation.milestones().here().unwrap_or_default().events;
     !events.is_empty()
         && events.iter().all(|it| it.repaired_follower().is_none())
-        && !Prose::topic(view).is_some_and(Prose::is_about_appends)
+        && !PageText::topic(view).is_some_and(PageText::is_about_appends)
 }

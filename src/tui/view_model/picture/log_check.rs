@@ -15,7 +15,7 @@ use crate::sim::explain::facts::topics::Topic;
 use crate::sim::play::pointing::Pointer;
 use crate::tui::toolkit::picture::{Check, Compared, Comparison, PrevEntry};
 use crate::tui::view_model::View;
-use crate::tui::view_model::prose::Prose;
+use crate::tui::view_model::page_text::PageText;
 use crate::tui::view_model::subject::SubjectMessage;
 use std::collections::BTreeMap;
 
@@ -127,7 +127,7 @@ impl LogChecks {
             && !view.ui.clock.is_running()
             && view.stepped_rpc().is_none()
             && view.listed_message().is_none()
-            && Prose::topic(view).is_none()
+            && PageText::topic(view).is_none()
             && (Rest::of(view.cluster).is_some()
                 || !view.facts.reach.has_majority(self.leader)
                 || view.change_just_committed().is_some())
@@ -160,7 +160,7 @@ impl LogChecks {
             None => check_of_append(view, leader, flight).filter(|_| view.shows().next_check)?,
         };
         // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
-        let pointers = Prose::topic(view).map(|text| text.pointers(view)).unwrap_or_default();
+        let pointers = PageText::topic(view).map(|text| text.pointers(view)).unwrap_or_default();
         let is_pointed_at = pointers.is_empty() || check.is_pointed_at(&pointers);
         let is_shown = (check.prev.index > Index::ZERO && is_pointed_at)
             || view.repair_checks().is_some_and(|repair| repair.has_follower(check.follower));

@@ -14,7 +14,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
 use crate::raft::node::NodeSettings;
 use crate::sim::cluster::Setup;
-use crate::sim::exam::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
+use crate::sim::exam::{AnswerRow, Answers, FollowerRepair, Logs, Repair, Subject, Verdict};
 use crate::sim::history::Moment;
 use crate::tui::toolkit::scroll::Scroll;
 
@@ -36,7 +36,7 @@ impl Question {
 /// Something in the list of answers that the cursor can be on.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Item<'a> {
-    Shown(&'a Row),
+    Shown(&'a AnswerRow),
     /// The question about a repair, with what it assumes about the leader.
     Leader(&'a Repair),
     Follower(&'a FollowerRepair),
@@ -68,7 +68,7 @@ pub(crate) struct AnswersPane {
     answers: Answers,
     /// The logs without the values that the servers could not start with.
     started: Logs,
-    rows: Vec<Row>,
+    rows: Vec<AnswerRow>,
     /// The repair by the chosen leader, if there is one.
     repair: Option<Repair>,
     /// The settings with which the run starts.
@@ -161,7 +161,7 @@ impl AnswersPane {
         self.is_closed |= self.moment.is_some() && !is_current;
         let server = match self.selected() {
             _ if !self.is_open() => None,
-            Item::Shown(&Row { subject: Subject::Election(server), .. }) => Some(server),
+            Item::Shown(&AnswerRow { subject: Subject::Election(server), .. }) => Some(server),
             Item::Leader(repair) => Some(repair.leader),
             Item::Follower(repair) => Some(repair.server),
             _ => None,
@@ -212,7 +212,7 @@ impl AnswersPane {
     /// Whether the selected answer is about this entry of a server's log. A repair is about the entries that it deletes.
     pub(crate) fn points_at(&self, server: NodeId, entry: LogPosition) -> bool {
         match self.selected() {
-            Item::Shown(&Row { subject: Subject::Entries(term, first, last), .. }) => {
+            Item::Shown(&AnswerRow { subject: Subject::Entries(term, first, last), .. }) => {
                 // A merged row has entries from earlier terms too. They are those of any log that has its last entry.
                 let log = &self.answers.logs().log(server).entries;
                 let has_last =
@@ -266,9 +266,9 @@ impl AnswersPane {
 }
 
 /// If there are many rows about entries, replaces the safe ones of several terms by one row.
-fn with_safe_rows_merged(mut rows: Vec<Row>) -> Vec<Row> {
-    let is_entries = |row: &Row| matches!(row.subject, Subject::Entries(..));
-    let is_safe = |row: &Row| is_entries(row) && row.verdict == Verdict::Yes;
+fn with_safe_rows_merged(mut rows: Vec<AnswerRow>) -> Vec<AnswerRow> {
+    let is_entries = |row: &AnswerRow| matches!(row.subject, Subject::Entries(..));
+    let is_safe = |row: &AnswerRow| is_entries(row) && row.verdict == Verdict::Yes;
     let safe: Vec<_> = rows.iter().filter(|row| is_safe(row)).map(|row| row.subject).collect();
     if rows.iter().filter(|row| is_entries(row)).count() > ENTRY_ROWS_MAX
         && let [Subject::Entries(lowest, ..), .., Subject::Entries(term, _, last)] = safe[..]

@@ -10,13 +10,13 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Draft {
     pub(super) rows: Rows,
-    pub(super) source: Source,
+    pub(super) source: DraftSource,
     /// Whether typing replaces the rows, because the cluster is new and no key has been pressed.
     pub(super) is_suggestion: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Source {
+pub(super) enum DraftSource {
     Original(Arc<Original>),
     /// The strict text that a paste became, and the pasted logs with the notes on how they were read.
     Pasted(Arc<(String, Logs)>),
@@ -44,14 +44,18 @@ impl Draft {
         Self {
             is_suggestion: texts.iter().all(|row| row == "-"),
             rows: Rows::of_servers(texts, (1..).map(|id| Origin::of(NodeId(id))), separator),
-            source: Source::Original(Arc::new(original)),
+            source: DraftSource::Original(Arc::new(original)),
         }
     }
 
     /// Logs in another notation become strict rows. Text that cannot be read stays as it is.
     pub(super) fn of_text(text: &str) -> Self {
         let Ok(logs) = Logs::parse(text) else {
-            return Self { rows: Rows::of_text(text), source: Source::Typed, is_suggestion: false };
+            return Self {
+                rows: Rows::of_text(text),
+                source: DraftSource::Typed,
+                is_suggestion: false,
+            };
         };
         let texts = match logs.guess() {
             Some(_) => logs.readable_rows(),
@@ -62,7 +66,11 @@ impl Draft {
                 .collect(),
         };
         let rows = Rows::of_servers(texts, (1..).map(|id| Origin::of(NodeId(id))), '/');
-        Self { source: Source::Pasted(Arc::new((rows.text(), logs))), rows, is_suggestion: false }
+        Self {
+            source: DraftSource::Pasted(Arc::new((rows.text(), logs))),
+            rows,
+            is_suggestion: false,
+        }
     }
 
     /// Applies these rows to the original of `other`. If the cluster sizes differ, they become typed logs.
@@ -76,7 +84,7 @@ impl Draft {
     }
 
     pub(super) fn original(&self) -> Option<&Original> {
-        if let Source::Original(original) = &self.source { Some(original) } else { None }
+        if let DraftSource::Original(original) = &self.source { Some(original) } else { None }
     }
 
     pub(super) fn has_content_of(&self, other: &Self) -> bool {
@@ -98,7 +106,7 @@ impl Draft {
         let typed = self.parse()?;
         let mut logs = typed.clone();
         match &self.source {
-            Source::Original(original) if typed.guess().is_none() => {
+            DraftSource::Original(original) if typed.guess().is_none() => {
                 let mut base = original.logs.clone();
                 let servers = (1..=base.by_server().count() as u64).rev().map(NodeId);
                 for removed in
@@ -122,7 +130,9 @@ impl Draft {
                 }
                 return Ok(Reading { typed, logs, base: Some(base) });
             }
-            Source::Pasted(pasted) if pasted.0 == self.rows.text() => logs.clone_from(&pasted.1),
+            DraftSource::Pasted(pasted) if pasted.0 == self.rows.text() => {
+                logs.clone_from(&pasted.1);
+            }
             _ => {}
         }
         Ok(Reading { typed, logs, base: None })
@@ -131,7 +141,7 @@ impl Draft {
     pub(super) fn type_character(&mut self, character: char) {
         if character == '/' && !self.rows.is_in_quotes() {
             let splits_log = self.original().is_none() && self.rows.is_within_log();
-            if splits_log || (self.source == Source::Typed && self.rows.separator() == '/') {
+            if splits_log || (self.source == DraftSource::Typed && self.rows.separator() == '/') {
                 self.rows.split_row();
             } else {
                 self.rows.add_row();
@@ -141,7 +151,7 @@ impl Draft {
                 *self = Self::of_text("");
             }
             self.rows.insert(character);
-            if self.source != Source::Typed {
+            if self.source != DraftSource::Typed {
                 self.rows.remove_superseded_word();
             }
         }
@@ -205,7 +215,7 @@ impl Draft {
     pub(super) fn has_one_row_per_server(&self, logs: &Logs) -> bool {
         let servers = (0..self.rows.list().len()).filter_map(|index| self.rows.server_at(index));
         let has_own_order =
-            logs.labels().iter().any(Option::is_some) && self.source == Source::Typed;
+            logs.labels().iter().any(Option::is_some) && self.source == DraftSource::Typed;
         logs.guess().is_none() || (servers.count() == logs.by_server().count() && !has_own_order)
     }
 }

@@ -3,7 +3,7 @@
 use super::draft::Reading;
 use super::{Findings, LogEditor};
 use crate::raft::text::join_with;
-use crate::sim::exam::{Answers, Row, Subject, Verdict};
+use crate::sim::exam::{AnswerRow, Answers, Subject, Verdict};
 
 const FORMAT_HELP: &str = "Type the term of each entry, with / between servers and - for an empty log, as in 1 1 2 / 1 1 / -. \
     You can also paste lines or a table.";
@@ -89,7 +89,7 @@ impl LogEditor {
         match self.findings.as_ref().filter(|_| !hides_answers) {
             Some(findings) => {
                 let answers = &findings.answers;
-                let Row { verdict, text, .. } = answers.brief_verdict();
+                let AnswerRow { verdict, text, .. } = answers.brief_verdict();
                 messages.push((
                     if verdict == Verdict::No { Tone::Problem } else { Tone::Important },
                     text,
@@ -172,14 +172,15 @@ impl LogEditor {
 fn summarize(answers: &Answers, loses_or_holds: bool) -> Option<String> {
     let rows = &answers.rows_in_state();
     rows.iter().find(|row| matches!(row.subject, Subject::Election(_)))?;
-    let labels = |rows: &[Row], is_wanted: &dyn Fn(&Row) -> bool| {
+    let labels = |rows: &[AnswerRow], is_wanted: &dyn Fn(&AnswerRow) -> bool| {
         join_with("and", rows.iter().filter(|row| is_wanted(row)).map(|row| &row.label))
     };
-    let wins =
-        |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
+    let wins = |row: &AnswerRow| {
+        matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes
+    };
     let server_count = answers.logs().by_server().count();
-    let winner_count = |rows: &[Row]| rows.iter().filter(|row| wins(row)).count();
-    let all_win = |rows: &[Row]| server_count > 1 && winner_count(rows) == server_count;
+    let winner_count = |rows: &[AnswerRow]| rows.iter().filter(|row| wins(row)).count();
+    let all_win = |rows: &[AnswerRow]| server_count > 1 && winner_count(rows) == server_count;
     let winners = labels(rows, &wins);
     let mut sentences = answers.summarize_prospects();
     let subject = match winner_count(rows) {

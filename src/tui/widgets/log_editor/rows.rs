@@ -6,7 +6,7 @@ use crate::tui::toolkit::line_editor::{Edit, LineCursor};
 use std::ops::Range;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Row {
+pub(super) struct EditorRow {
     pub(super) text: String,
     /// Set if the row came with the logs that are being edited. It stays that server's row, whatever is typed into it.
     pub(super) origin: Option<Origin>,
@@ -28,7 +28,7 @@ impl Origin {
     }
 }
 
-impl Row {
+impl EditorRow {
     pub(super) fn is_blank(&self) -> bool {
         self.text.trim().is_empty()
     }
@@ -47,7 +47,7 @@ impl Row {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Rows {
     /// There is always at least one row.
-    list: Vec<Row>,
+    list: Vec<EditorRow>,
     /// Joins the rows for parsing. With line breaks, the parser may read them as a table.
     separator: char,
     current: usize,
@@ -60,7 +60,7 @@ pub(super) struct Rows {
 impl Rows {
     /// Splits a text of any notation. The cursor is at the end.
     pub(super) fn of_text(text: &str) -> Self {
-        let list = notation::rows(text).map(|row| Row { text: row.to_owned(), origin: None });
+        let list = notation::rows(text).map(|row| EditorRow { text: row.to_owned(), origin: None });
         Self::new(list.collect(), if text.contains('\n') { '\n' } else { '/' })
     }
 
@@ -75,20 +75,20 @@ impl Rows {
                 let label = row.label.map(|label| format!("{label}: ")).unwrap_or_default();
                 Some(Origin { empty_row: label + "- ", ..servers.next()? })
             });
-            Row { text, origin }
+            EditorRow { text, origin }
         });
         Self::new(list.collect(), separator)
     }
 
-    fn new(mut list: Vec<Row>, separator: char) -> Self {
+    fn new(mut list: Vec<EditorRow>, separator: char) -> Self {
         if list.is_empty() {
-            list.push(Row::default());
+            list.push(EditorRow::default());
         }
         let current = list.len() - 1;
         Self { cursor: list[current].text.len(), list, separator, current, has_jumped: false }
     }
 
-    pub(super) fn list(&self) -> &[Row] {
+    pub(super) fn list(&self) -> &[EditorRow] {
         &self.list
     }
 
@@ -134,7 +134,7 @@ impl Rows {
         (self.current, self.cursor, self.has_jumped) = (index, offset, false);
     }
 
-    pub(super) fn current_row(&self) -> &Row {
+    pub(super) fn current_row(&self) -> &EditorRow {
         &self.list[self.current]
     }
 
@@ -160,7 +160,7 @@ impl Rows {
     /// Moves to a blank row at the end.
     pub(super) fn add_row(&mut self) {
         if self.list.last().is_some_and(|row| row.origin.is_some() || !row.is_blank()) {
-            self.list.push(Row::default());
+            self.list.push(EditorRow::default());
         }
         self.go_to(self.list.len());
     }
@@ -168,7 +168,7 @@ impl Rows {
     /// Moves the text after the cursor into a row of its own.
     pub(super) fn split_row(&mut self) {
         let text = self.list[self.current].text.split_off(self.cursor);
-        self.list.insert(self.current + 1, Row { text, origin: None });
+        self.list.insert(self.current + 1, EditorRow { text, origin: None });
         self.set_cursor(self.current + 1, 0);
     }
 

@@ -3,7 +3,7 @@
 use super::Refusal;
 use super::entries::{Entry, Form};
 use super::labels::{Label, Style, bare, is_plural, is_server_id, shared_names};
-use super::rows::Row;
+use super::rows::TextRow;
 use super::tokens::is_number;
 use super::variables::Variable;
 use crate::sim::exam::model::given::SERVERS_MAX;
@@ -60,7 +60,7 @@ pub(super) fn check_columns(text: &str) -> Result<(), Refusal> {
 
 /// Leaves one row for each server, and returns the header if there is one.
 pub(super) fn find_logs(
-    rows: &mut Vec<Row<'_>>,
+    rows: &mut Vec<TextRow<'_>>,
     ignored: &mut Vec<String>,
     notes: &mut Vec<String>,
 ) -> Result<Option<Header>, Refusal> {
@@ -80,8 +80,8 @@ pub(super) fn find_logs(
 }
 
 /// Removes empty rows, and rows with only a heading.
-fn remove_headings(rows: &mut Vec<Row<'_>>, ignored: &mut Vec<String>) -> Result<(), Refusal> {
-    let is_empty = |row: &Row<'_>| row.is_blank() && row.variables.is_empty();
+fn remove_headings(rows: &mut Vec<TextRow<'_>>, ignored: &mut Vec<String>) -> Result<(), Refusal> {
+    let is_empty = |row: &TextRow<'_>| row.is_blank() && row.variables.is_empty();
     let styles = Style::of_all(rows.iter().filter_map(|row| row.label.clone()));
     for mut row in std::mem::take(rows) {
         match &row.label {
@@ -109,7 +109,7 @@ fn remove_headings(rows: &mut Vec<Row<'_>>, ignored: &mut Vec<String>) -> Result
 }
 
 /// The first number of a row whose numbers are consecutive.
-fn first_index(row: &Row<'_>) -> Option<u64> {
+fn first_index(row: &TextRow<'_>) -> Option<u64> {
     first_if_consecutive(row.entries.iter().map(|entry| entry.digits))
 }
 
@@ -122,7 +122,7 @@ fn first_if_consecutive<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Optio
 }
 
 /// Whether a row says that its numbers are indexes.
-fn is_called_indexes(row: &Row<'_>) -> bool {
+fn is_called_indexes(row: &TextRow<'_>) -> bool {
     let mut texts =
         row.name().into_iter().chain(row.ignored.iter().map(String::as_str)).map(str::to_lowercase);
     row.entries.first().is_some_and(|entry| entry.form == Form::Index)
@@ -134,9 +134,9 @@ fn is_called_indexes(row: &Row<'_>) -> bool {
 
 /// Removes the first row if it has indexes.
 fn take_header<'a>(
-    rows: &mut Vec<Row<'a>>,
+    rows: &mut Vec<TextRow<'a>>,
     notes: &mut Vec<String>,
-) -> Result<Option<Row<'a>>, Refusal> {
+) -> Result<Option<TextRow<'a>>, Refusal> {
     let Some((first, others @ [second, ..])) = rows.split_first() else { return Ok(None) };
     let mut header = first.clone();
     let are_labelled = others.iter().all(|row| row.label.is_some());
@@ -157,7 +157,7 @@ fn take_header<'a>(
                 }
                 _ => &label.name,
             };
-            let is_unlike = |row: &Row<'_>| {
+            let is_unlike = |row: &TextRow<'_>| {
                 row.label
                     .as_ref()
                     .is_some_and(|it| it.is_familiar() && !it.name.starts_with(corner))
@@ -214,13 +214,13 @@ fn take_header<'a>(
 }
 
 /// Whether the first numbers of several rows count from 0 or 1, as the numbers of servers would.
-fn first_column_counts_up(rows: &[&Row<'_>]) -> bool {
+fn first_column_counts_up(rows: &[&TextRow<'_>]) -> bool {
     let column = rows.iter().map(|row| row.entries.first().map_or("", |entry| entry.digits));
     rows.len() > 1 && first_if_consecutive(column).is_some_and(|first| first <= 1)
 }
 
 /// Joins a lone label to the log on the next line, and an indented line of variables to the log above it.
-fn join_continued_rows(rows: &mut Vec<Row<'_>>) -> Result<(), Refusal> {
+fn join_continued_rows(rows: &mut Vec<TextRow<'_>>) -> Result<(), Refusal> {
     for mut row in std::mem::take(rows) {
         let has_only_variables = row.label.is_none() && row.is_blank();
         match rows.last_mut().filter(|above| above.line < row.line && row.label.is_none()) {
@@ -249,9 +249,9 @@ fn join_continued_rows(rows: &mut Vec<Row<'_>>) -> Result<(), Refusal> {
 
 /// Copies a row for each server that its label names. Real ranges do not overlap, so if both `a-b` and `a-c` occur,
 /// each is the name of one server.
-fn expand_shared_rows(rows: &mut Vec<Row<'_>>) {
+fn expand_shared_rows(rows: &mut Vec<TextRow<'_>>) {
     let labels: Vec<_> =
-        rows.iter().filter_map(Row::name).map(str::to_owned).take(SERVERS_MAX + 1).collect();
+        rows.iter().filter_map(TextRow::name).map(str::to_owned).take(SERVERS_MAX + 1).collect();
     let has_sibling = |label: &str| {
         label.split_once('-').is_some_and(|(start, end)| {
             let mut others = labels.iter().filter_map(|other| other.split_once('-'));
@@ -267,7 +267,7 @@ fn expand_shared_rows(rows: &mut Vec<Row<'_>>) {
         {
             Some((label, names)) => {
                 let with_name =
-                    |name| Row { label: Some(Label { name, ..label.clone() }), ..row.clone() };
+                    |name| TextRow { label: Some(Label { name, ..label.clone() }), ..row.clone() };
                 rows.extend(names.into_iter().map(with_name));
             }
             None => rows.push(row),
@@ -276,14 +276,14 @@ fn expand_shared_rows(rows: &mut Vec<Row<'_>>) {
 }
 
 /// Whether every log must have a label. Figures often label only the leader, so this is true only if another log has one.
-fn needs_labels(rows: &[Row<'_>]) -> bool {
-    rows.iter().filter_map(Row::name).any(|name| !name.to_lowercase().starts_with("leader"))
+fn needs_labels(rows: &[TextRow<'_>]) -> bool {
+    rows.iter().filter_map(TextRow::name).any(|name| !name.to_lowercase().starts_with("leader"))
 }
 
 /// Fails unless each row is clearly the log of one server.
-fn check_labels(rows: &[Row<'_>]) -> Result<(), Refusal> {
+fn check_labels(rows: &[TextRow<'_>]) -> Result<(), Refusal> {
     let first = rows.first().ok_or(Refusal::at(1, "there are no logs"))?;
-    let is_familiar = |row: &&Row<'_>| {
+    let is_familiar = |row: &&TextRow<'_>| {
         !row.entries.is_empty() && row.label.as_ref().is_some_and(Label::is_familiar)
     };
     let has_term = rows.iter().flat_map(|row| &row.variables).any(Variable::is_term);
@@ -311,7 +311,7 @@ fn check_labels(rows: &[Row<'_>]) -> Result<(), Refusal> {
                 .error("this term could be an entry or the server's; write `-` for an empty log"));
         }
     }
-    let is_follower = |row: &&Row<'_>| {
+    let is_follower = |row: &&TextRow<'_>| {
         row.label
             .as_ref()
             .is_some_and(|it| !it.has_colon && it.name.eq_ignore_ascii_case("follower"))
@@ -327,10 +327,10 @@ fn check_labels(rows: &[Row<'_>]) -> Result<(), Refusal> {
 }
 
 /// Fails if a log begins in a later cell than another, or skips a column of the header.
-fn check_gaps(rows: &[Row<'_>], header: Option<&Row<'_>>) -> Result<(), Refusal> {
+fn check_gaps(rows: &[TextRow<'_>], header: Option<&TextRow<'_>>) -> Result<(), Refusal> {
     let logs = || rows.iter().filter(|row| !row.entries.is_empty());
     // Without a header, tabs also serve to align the first entries.
-    let is_in_table = |row: &&Row<'_>| {
+    let is_in_table = |row: &&TextRow<'_>| {
         row.label.is_some() && row.indent > 0 && (header.is_some() || row.cell_end != Some("\t"))
     };
     let indent = logs()
@@ -342,13 +342,13 @@ fn check_gaps(rows: &[Row<'_>], header: Option<&Row<'_>>) -> Result<(), Refusal>
         return Err(row.error("the first cell of this log is empty, but a log cannot have gaps"));
     }
     let Some(header) = header else { return Ok(()) };
-    let positions = |row: &Row<'_>| -> Vec<_> {
+    let positions = |row: &TextRow<'_>| -> Vec<_> {
         let position_of =
             |column| header.entries.binary_search_by_key(&column, |it| it.start.column).ok();
         row.entries.iter().map(|entry| position_of(entry.start.column)).collect()
     };
     let is_aligned = logs().any(|row| positions(row).starts_with(&[Some(0), Some(1)]));
-    let has_gap = |row: &&Row<'_>| {
+    let has_gap = |row: &&TextRow<'_>| {
         let mut entries = row.entries.iter().zip(positions(row)).enumerate();
         entries
             .any(|(own, (entry, position))| entry.start.spaces_before >= 3 && position > Some(own))

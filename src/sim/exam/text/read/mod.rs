@@ -28,7 +28,7 @@ use crate::raft::text::unify_line_ends;
 use crate::sim::exam::model::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, TERM_MAX};
 use entries::Form;
 use layout::Header;
-use rows::Row;
+use rows::TextRow;
 
 pub(crate) use labels::{is_heading_or_range, is_reserved};
 
@@ -96,7 +96,7 @@ fn take_network_rows(text: &str) -> (String, Vec<(usize, String)>) {
     (rest, rows)
 }
 
-fn read_logs(rows: &mut Vec<Row<'_>>, ignored: &mut Vec<String>) -> Result<Logs, Refusal> {
+fn read_logs(rows: &mut Vec<TextRow<'_>>, ignored: &mut Vec<String>) -> Result<Logs, Refusal> {
     let mut notes = Vec::new();
     let header = layout::find_logs(rows, ignored, &mut notes)?;
     let mut entries: Vec<_> = rows.iter_mut().map(|row| &mut row.entries).collect();
@@ -126,10 +126,10 @@ fn read_logs(rows: &mut Vec<Row<'_>>, ignored: &mut Vec<String>) -> Result<Logs,
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10`, to `[12]`, or to a cell with `12`.
 ///
 /// There is no term 0, so `20` on its own is one entry from term 20, and `110` is an error.
-fn splits_digits(rows: &[Row<'_>]) -> bool {
+fn splits_digits(rows: &[TextRow<'_>]) -> bool {
     let entries = || rows.iter().flat_map(|row| &row.entries);
     let logs = || rows.iter().filter(|row| !row.entries.is_empty());
-    let is_one_term = |row: &Row<'_>| {
+    let is_one_term = |row: &TextRow<'_>| {
         let digits = row.entries[0].digits;
         digits.len() == 2 && (row.has_sign || digits.ends_with('0'))
     };
@@ -142,8 +142,8 @@ fn splits_digits(rows: &[Row<'_>]) -> bool {
 }
 
 /// Orders the rows so that a label such as `S3` becomes server 3. If the labels count from 0, `S0` becomes server 1.
-fn in_server_order<'r, 'a>(rows: &'r [Row<'a>]) -> Result<Vec<&'r Row<'a>>, Refusal> {
-    let number_of = |row: &Row<'_>| -> Option<usize> {
+fn in_server_order<'r, 'a>(rows: &'r [TextRow<'a>]) -> Result<Vec<&'r TextRow<'a>>, Refusal> {
+    let number_of = |row: &TextRow<'_>| -> Option<usize> {
         // The number in `leader for term 8` is not a server's.
         let name = row.name().filter(|name| !name.to_lowercase().contains("term"))?;
         name.split(|character: char| !character.is_ascii_digit())
@@ -153,7 +153,7 @@ fn in_server_order<'r, 'a>(rows: &'r [Row<'a>]) -> Result<Vec<&'r Row<'a>>, Refu
     let mut slots = vec![None; rows.len()];
     for (position, row) in rows.iter().enumerate() {
         let Some(label) = &row.label else { continue };
-        let is_same = |other: &Row<'_>| match number_of(row) {
+        let is_same = |other: &TextRow<'_>| match number_of(row) {
             Some(number) => number_of(other) == Some(number),
             None => {
                 other
@@ -184,7 +184,7 @@ fn in_server_order<'r, 'a>(rows: &'r [Row<'a>]) -> Result<Vec<&'r Row<'a>>, Refu
 }
 
 fn read_entries(
-    row: &Row<'_>,
+    row: &TextRow<'_>,
     splits_digits: bool,
     header: Option<&Header>,
     first_index: u64,

@@ -13,7 +13,7 @@ const NEARBY_TOKENS: usize = 40;
 
 /// A log or a header.
 #[derive(Clone, Default)]
-pub(super) struct Row<'a> {
+pub(super) struct TextRow<'a> {
     pub(super) line: usize,
     /// The column of its first token.
     pub(super) column: usize,
@@ -33,13 +33,13 @@ pub(super) struct Row<'a> {
 }
 
 /// Reads the rows. A second label among the same tokens begins another row.
-pub(super) fn read<'a>(parts: &[Vec<Token<'a>>]) -> Result<Vec<Row<'a>>, Refusal> {
+pub(super) fn read<'a>(parts: &[Vec<Token<'a>>]) -> Result<Vec<TextRow<'a>>, Refusal> {
     let has_pairs = parts.iter().any(|part| has_pairs(part));
     let mut rows = Vec::new();
     for part in parts {
         let mut rest = &part[..];
         while let Some(first) = rest.first() {
-            let mut row = Row { line: first.line, column: first.column, ..Row::default() };
+            let mut row = TextRow { line: first.line, column: first.column, ..TextRow::default() };
             let after_cells = skip(rest, Kind::Cell);
             if let Some((label, after)) = Label::split(after_cells) {
                 label.remarks.iter().for_each(|remark| row.add_remark(remark));
@@ -69,7 +69,7 @@ fn has_pairs(tokens: &[Token<'_>]) -> bool {
     })
 }
 
-impl Row<'_> {
+impl TextRow<'_> {
     pub(super) fn name(&self) -> Option<&str> {
         self.label.as_ref().map(|label| label.name.as_str())
     }
@@ -105,7 +105,7 @@ impl Row<'_> {
 }
 
 struct Reader<'r, 'a> {
-    row: &'r mut Row<'a>,
+    row: &'r mut TextRow<'a>,
     has_pairs: bool,
     /// Whether the server's state has begun, so that no entry may follow.
     is_closed: bool,

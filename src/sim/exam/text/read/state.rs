@@ -4,7 +4,7 @@
 
 use super::Refusal;
 use super::labels::{Label, bare, means_down};
-use super::rows::Row;
+use super::rows::TextRow;
 use super::tokens::is_blank;
 use super::variables::{Name, Variable};
 use crate::raft::ids::{Index, NodeId, Term};
@@ -25,7 +25,7 @@ enum Unused {
     Contradicts(String),
 }
 
-impl Row<'_> {
+impl TextRow<'_> {
     fn statuses(&self) -> impl Iterator<Item = &Variable> {
         self.variables.iter().filter(|variable| variable.name == Name::Status)
     }
@@ -64,7 +64,7 @@ impl Row<'_> {
 /// Sets each server's role and state. Adds superfluous variables to `ignored`.
 pub(super) fn assign(
     logs: &mut Logs,
-    rows: &[&Row<'_>],
+    rows: &[&TextRow<'_>],
     counts_from_zero: bool,
     ignored: &mut Vec<String>,
 ) -> Result<(), Refusal> {
@@ -102,7 +102,7 @@ pub(super) fn assign(
     Ok(())
 }
 
-fn assign_roles(logs: &mut Logs, rows: &[&Row<'_>]) -> Result<(), Refusal> {
+fn assign_roles(logs: &mut Logs, rows: &[&TextRow<'_>]) -> Result<(), Refusal> {
     let mut leaders = Vec::new();
     for (server, row) in logs.servers().zip(rows) {
         logs.servers[server.slot()].outage = row.outage();
@@ -154,7 +154,7 @@ fn assign_roles(logs: &mut Logs, rows: &[&Row<'_>]) -> Result<(), Refusal> {
 
 /// Makes the leader's term its current term, as `leader term=4` does, if the text has any other values. If the term is
 /// not given, uses the one in which the leader got votes, provided that all entries are from lower terms.
-fn complete_leader_term(logs: &mut Logs, server: NodeId, row: &Row<'_>) {
+fn complete_leader_term(logs: &mut Logs, server: NodeId, row: &TextRow<'_>) {
     if !logs.has_state() || logs.log(server).dropped.term.is_some() {
         return;
     }

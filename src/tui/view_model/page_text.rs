@@ -19,9 +19,9 @@ const APPEND_WORDS: [&str; 13] = [
 
 /// A text of the open play. Its words are private, so that only the queries below can search them.
 #[derive(Clone, Copy)]
-pub(super) struct Prose<'a>(&'a str);
+pub(super) struct PageText<'a>(&'a str);
 
-impl<'a> Prose<'a> {
+impl<'a> PageText<'a> {
     /// The text on the screen, if the cluster is still at the moment that it describes.
     fn on_screen(view: &View<'a>) -> Option<Self> {
         if is_text_shown(view) {
@@ -106,10 +106,10 @@ fn is_text_shown(view: &View<'_>) -> bool {
 
 /// The pointers of the text on the screen. A question that has none inherits the entries of the preceding text.
 pub(super) fn pointers(view: &View<'_>) -> Vec<Pointer> {
-    let Some(text) = Prose::on_screen(view) else { return Vec::new() };
+    let Some(text) = PageText::on_screen(view) else { return Vec::new() };
     let mut pointers = text.pointers(view);
     if pointers.is_empty()
-        && let Some(note) = Prose::before_question(view)
+        && let Some(note) = PageText::before_question(view)
     {
         let at_entries = note.pointers(view).into_iter().filter(|it| it.indexes.is_some());
         pointers.extend(at_entries.map(|it| Pointer { phrase: 0..0, tag: String::new(), ..it }));

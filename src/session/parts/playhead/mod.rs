@@ -1,4 +1,4 @@
-//! Tracks the *story*: how far the open play has run, and which moment of the history each statement led to.
+//! Tracks how far the open play has run, and which moment of the history each statement led to.
 //!
 //! A play takes one path through the history, and its statements run only on that path. So each statement sees the
 //! cluster that it was written for, and each text (a statement that shows prose) appears only when it is true. Any
@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 /// How far the open play has come, and where its statements led in the history.
 #[derive(Clone, Debug)]
-pub(in crate::session) struct Story {
+pub(in crate::session) struct Playhead {
     play: Option<Arc<OpenPlay>>,
     file: Option<PlayFile>,
     /// The user's last `note`, and its moment.
@@ -47,7 +47,7 @@ pub(in crate::session) struct Story {
     narration: Option<AutoNarration>,
 }
 
-impl Default for Story {
+impl Default for Playhead {
     fn default() -> Self {
         Self {
             play: None,
@@ -64,7 +64,7 @@ impl Default for Story {
     }
 }
 
-impl Story {
+impl Playhead {
     pub fn open(play: OpenPlay) -> Self {
         let text_indexes = text_indexes(&play.play);
         let mark_indexes = Arc::new(mark_indexes(&play.play));
@@ -291,7 +291,7 @@ impl Story {
     }
 
     pub fn text_under_any_rules(&self, index: usize) -> Option<&str> {
-        prose_of(self.statements().get(index)?)
+        text_of(self.statements().get(index)?)
     }
 
     /// The indexes of the texts before and after `position`. A binary search, since this is needed at every step.
@@ -301,9 +301,7 @@ impl Story {
 }
 
 fn text_indexes(play: &Play) -> Arc<[usize]> {
-    (0..play.statements.len())
-        .filter(|index| prose_of(&play.statements[*index]).is_some())
-        .collect()
+    (0..play.statements.len()).filter(|index| text_of(&play.statements[*index]).is_some()).collect()
 }
 
 fn mark_indexes(play: &Play) -> BTreeMap<Arc<str>, Vec<usize>> {
@@ -316,7 +314,7 @@ fn mark_indexes(play: &Play) -> BTreeMap<Arc<str>, Vec<usize>> {
     indexes
 }
 
-fn prose_of(statement: &Statement) -> Option<&str> {
+fn text_of(statement: &Statement) -> Option<&str> {
     let instruction = match &statement.what {
         Instruction::Only(_, instruction) => &**instruction,
         instruction => instruction,
