@@ -1,13 +1,13 @@
 //! Groups the event feed into the rows of the Now pane.
 //!
-//! Steps are joined as [`super::merging`] allows, and repetitions are folded into one row with a count. Without a
-//! filter, [`super::digest`] then removes routine rows.
+//! Steps are joined as [`super::merging`] allows, and repetitions are folded into one row with a count. Rows are in the
+//! order in which their events happened, and a series stands at its newest event.
 
-use super::digest::condense;
+use super::digest::remove_routine;
 use super::filter::FeedFilter;
-use super::merging::{is_same_loss, must_follow};
+use super::merging::{is_same_loss, is_same_rejection, merge_last};
 use super::rejections::RejectionSeries;
-use super::rows::{FOLD_LINES_MAX, FeedEvents, FeedRow, is_rejection};
+use super::rows::{FOLD_LINES_MAX, FeedEvents, FeedRow};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::AppendDenial;
@@ -100,20 +100,11 @@ fn rows_from(
     walked: Option<&ClusterEvent>,
     pinned: Option<EventId>,
 ) -> Vec<FeedRow> {
-    let feed = simulation.feed();
     let is_unfiltered = *filter == FeedFilter::Off;
     let events = FeedEvents::of(simulation);
-    let mut builder = RowBuilder {
-        feed: &events,
-        is_unfiltered,
-        rows: Vec::new(),
-        folds: Vec::new(),
-        series: Vec::new(),
-    };
     let last_scripted = simulation.narrator().last_scripted_event();
-    let is_violation =
-        |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
-    let is_shown = |event: &&ClusterEvent| {
+    let is_shown = |position: &usize| {
+        let event = events.events[*position];
         if is_unfiltered {
             event.id > last_scripted
                 || Class::of(&event.fact) != Class::Setup
@@ -122,68 +113,41 @@ fn rows_from(
             filter.shows(event, simulation)
         }
     };
-    let mut shown = events
-        .events
-        .iter()
-        .copied()
-        .enumerate()
-        .skip(start)
-        .filter(|(_, it)| is_shown(it))
-        .peekable();
-    let mut newest_shown = 0;
-    while let Some((position, event)) = shown.next() {
-        newest_shown = position;
-        builder.close_rows_ended_by(event);
-        if is_violation(event) {
-            let violations = simulation.violations().iter().filter(|it| it.event == event.id);
-            builder.add_violations(position, violations.map(|violation| violation.invariant));
-            continue;
-        }
-        match fold_key(event) {
-            Some(_) if pinned == Some(event.id) => {
-                builder.series.clear();
-                builder.start_row(position);
-            }
-            Some(FoldKey::Refused { .. }) if is_unfiltered => {
-                builder.add_rejection(position, event);
-            }
-            Some(FoldKey::Lost { from, mut to, kind, why }) => {
-                // Fold lost broadcasts only if they have the same receivers, so that the row's count is right for every
-                // receiver.
-                let mut others = Vec::new();
-                while let Some(&(next_position, next)) = shown.peek()
-                    && let Fact::Lost { to: receiver, .. } = next.fact
-                    && next.tick == event.tick
-                    && is_same_loss(event, next)
-                    && pinned != Some(next.id)
-                    && !is_violation(next)
-                    && !to.contains(receiver)
-                {
-                    to.insert(receiver);
-                    others.push(next_position);
-                    newest_shown = next_position;
-                    shown.next();
-                }
-                builder.add_repeat(position, others, FoldKey::Lost { from, to, kind, why });
-            }
-            Some(key) => builder.add_repeat(position, Vec::new(), key),
-            None => builder.add_step(position),
-        }
-    }
-    let mut rows = builder.rows;
-    merge_last(&mut rows, &events);
+    let positions = (start..events.events.len()).filter(is_shown);
+    let mut rows = RowBuilder::new(&events, is_unfiltered, pinned).group(positions);
     if is_unfiltered {
-        condense(&mut rows, simulation, &events, newest_shown, pinned);
+        remove_routine(&mut rows, &events, pinned);
+        place_series(&mut rows, &events);
     }
     if let Some(walked) = walked {
-        insert_walked(&mut rows, feed, walked);
+        insert_walked(&mut rows, simulation.feed(), walked);
     }
     rows
+}
+
+/// Moves each series, other than of lost messages, to its newest event. Only now are the counts of rejections final, so
+/// this also merges the servers with equal counts.
+fn place_series(rows: &mut Vec<FeedRow>, events: &FeedEvents<'_>) {
+    for row in rows.iter_mut().filter(|row| row.count > 1) {
+        if !matches!(events.events[row.newest].fact, Fact::Lost { .. }) {
+            row.place = Some(row.newest);
+            row.events = 1;
+        }
+    }
+    rows.sort_by_key(|row| row.place);
+    rows.dedup_by(|next, row| {
+        let is_duplicate = is_same_rejection(row, next, events);
+        if is_duplicate {
+            row.others.extend(next.place);
+        }
+        is_duplicate
+    });
 }
 
 struct RowBuilder<'a> {
     feed: &'a FeedEvents<'a>,
     is_unfiltered: bool,
+    pinned: Option<EventId>,
     rows: Vec<FeedRow>,
     /// The rows that the next similar event can still be folded into, each with its index in `rows`.
     folds: Vec<(FoldKey, usize)>,
@@ -191,7 +155,71 @@ struct RowBuilder<'a> {
     series: Vec<(RejectionSeries, usize)>,
 }
 
-impl RowBuilder<'_> {
+impl<'a> RowBuilder<'a> {
+    fn new(feed: &'a FeedEvents<'a>, is_unfiltered: bool, pinned: Option<EventId>) -> Self {
+        Self {
+            feed,
+            is_unfiltered,
+            pinned,
+            rows: Vec::new(),
+            folds: Vec::new(),
+            series: Vec::new(),
+        }
+    }
+
+    fn group(mut self, positions: impl Iterator<Item = usize>) -> Vec<FeedRow> {
+        let (events, pinned) = (&self.feed.events, self.pinned);
+        let violations = self.feed.simulation.violations();
+        let is_violation = |event: &ClusterEvent| violations.iter().any(|it| it.event == event.id);
+        let mut shown = positions.map(|position| (position, events[position])).peekable();
+        while let Some((position, event)) = shown.next() {
+            self.close_rows_ended_by(event);
+            match fold_key(event) {
+                _ if is_violation(event) => {
+                    let own = violations.iter().filter(|it| it.event == event.id);
+                    self.add_violations(position, own.map(|violation| violation.invariant));
+                }
+                Some(_) if pinned == Some(event.id) => {
+                    self.series.clear();
+                    self.start_row(position);
+                }
+                Some(FoldKey::Refused { .. }) if self.is_unfiltered => {
+                    self.add_rejection(position, event);
+                }
+                Some(FoldKey::Lost { from, mut to, kind, why }) => {
+                    // Fold lost broadcasts only if they have the same receivers, so that the row's count is right for every
+                    // receiver.
+                    let mut others = Vec::new();
+                    while let Some(&(next_position, next)) = shown.peek()
+                        && let Fact::Lost { to: receiver, .. } = next.fact
+                        && next.tick == event.tick
+                        && is_same_loss(event, next)
+                        && pinned != Some(next.id)
+                        && !is_violation(next)
+                        && !to.contains(receiver)
+                    {
+                        to.insert(receiver);
+                        others.push(next_position);
+                        shown.next();
+                    }
+                    self.add_repeat(position, others, FoldKey::Lost { from, to, kind, why });
+                }
+                Some(key) => self.add_repeat(position, Vec::new(), key),
+                None => self.add_step(position),
+            }
+        }
+        self.merge_last_row();
+        self.rows
+    }
+
+    /// A row that can count repeats stays apart: `folds` and `series` hold its index, and its count is for one server.
+    fn merge_last_row(&mut self) {
+        let first_event = self.rows.last().and_then(|row| row.step_events(self.feed).next());
+        if first_event.is_some_and(|event| fold_key(event).is_none()) {
+            merge_last(&mut self.rows, self.feed);
+        }
+    }
+
     /// Drops the last row if the event makes it obsolete, and closes the folds and series that the event ends.
     fn close_rows_ended_by(&mut self, event: &ClusterEvent) {
         if self.rows.last().is_some_and(|last| is_superseded_by(last, event, self.feed)) {
@@ -208,7 +236,7 @@ impl RowBuilder<'_> {
     /// Starts a row, and returns its index.
     fn start_row(&mut self, position: usize) -> usize {
         if self.is_unfiltered {
-            merge_last(&mut self.rows, self.feed);
+            self.merge_last_row();
         }
         self.rows.push(FeedRow::at(position));
         self.rows.len() - 1
@@ -275,37 +303,6 @@ fn is_superseded_by(row: &FeedRow, event: &ClusterEvent, feed: &FeedEvents<'_>) 
     held.tick == event.tick
         && held.node == event.node
         && matches!(held.fact, Fact::Node(Event::CommitHeld { index, .. }) if index <= to)
-}
-
-/// Merges the last row into an earlier one of the same tick in which another server did the same.
-fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
-    let Some((last, earlier_rows)) = rows.split_last_mut() else { return };
-    let Some(position) = last.place else { return };
-    let Some(first_event) = last.step_events(feed).next() else { return };
-    // A row that can count repeats stays apart: `RowBuilder` holds its index, and its count is for one server.
-    if !last.can_merge(feed) || fold_key(first_event).is_some() {
-        return;
-    }
-    for row in earlier_rows.iter_mut().rev().take(FOLD_LINES_MAX) {
-        let row_tick = row.step_events(feed).next().map(|event| event.tick);
-        if row_tick != Some(first_event.tick) {
-            return;
-        }
-        if row.is_same_step(last, feed) && !row.has_other_server(first_event.node, feed) {
-            // A series is drawn at its newest rejection, so do not merge across that.
-            let mut between = feed.events[row.newest..position].iter();
-            if !between.any(|event| is_rejection(event) && must_follow(last, event, feed)) {
-                row.others.push(position);
-                rows.pop();
-            }
-            return;
-        }
-        let step_starts = row.place.iter().chain(&row.others);
-        let mut events = step_starts.flat_map(|start| &feed.events[*start..start + row.events]);
-        if events.any(|event| must_follow(last, event, feed)) {
-            return;
-        }
-    }
 }
 
 /// Inserts a row for the event of a cause walk, unless a row starts with it already.

@@ -1,18 +1,20 @@
 //! The rules by which events share a row, for the Now pane and for captions alike.
 //!
 //! 1. The events of one server's step share a row: [`FeedRow::can_absorb`].
-//! 2. Servers that did the same share a row: [`FeedRow::is_same_step`], [`is_same_rejection`] and [`is_same_loss`].
+//! 2. Servers that did the same share a row: [`merge_last`], [`is_same_rejection`] and [`is_same_loss`].
 //! 3. Merging never moves a step past an event that concerns its server: [`concerned_server`] and [`must_follow`].
 
-use super::rows::{FeedEvents, FeedRow, is_rejection, leaves_client};
+use super::rows::{FOLD_LINES_MAX, FeedEvents, FeedRow, is_rejection, leaves_client};
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::node::event::PrevoteDenial;
+use crate::raft::node::event::words::Wording;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::explain::mentions::sender;
 use crate::sim::explain::weight::{is_bookkeeping, is_intervention};
 use crate::sim::explain::wording::are_in_same_step;
+use crate::sim::explain::wording::disk_write::DiskWrite;
 use std::mem::discriminant;
 
 impl FeedRow {
@@ -49,7 +51,11 @@ impl FeedRow {
     /// Whether the row may join one for another server.
     pub(super) fn can_merge(&self, feed: &FeedEvents<'_>) -> bool {
         let can_merge = |it: &ClusterEvent| {
-            can_share_row(it) || matches!(it.fact, Fact::Repeated(_) | Fact::IncrementFailed { .. })
+            can_share_row(it)
+                || matches!(
+                    it.fact,
+                    Fact::Repeated(_) | Fact::IncrementFailed { .. } | Fact::Written { .. }
+                )
         };
         self.is_plain_step() && self.step_events(feed).next().is_some_and(can_merge)
     }
@@ -60,16 +66,47 @@ impl FeedRow {
             && self.place.is_some()
             && self.events == other.events
             && self.step_events(feed).zip(other.step_events(feed)).all(|(a, b)| {
-                is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b)
+                (is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b))
+                    || is_same_write(a, b, feed)
             })
     }
 
     /// Whether one of [`Self::others`] is a step of this server.
-    pub(super) fn has_other_server(&self, server: Option<NodeId>, feed: &FeedEvents<'_>) -> bool {
+    fn has_other_server(&self, server: Option<NodeId>, feed: &FeedEvents<'_>) -> bool {
         self.others
             .iter()
             .filter_map(|&position| feed.get(position))
             .any(|event| event.node == server)
+    }
+}
+
+/// Merges the last row into an earlier one of the same tick in which another server did the same.
+pub(super) fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
+    let Some((last, earlier_rows)) = rows.split_last_mut() else { return };
+    let Some(position) = last.place else { return };
+    let Some(first_event) = last.step_events(feed).next() else { return };
+    if !last.can_merge(feed) {
+        return;
+    }
+    for row in earlier_rows.iter_mut().rev().take(FOLD_LINES_MAX) {
+        let row_tick = row.step_events(feed).next().map(|event| event.tick);
+        if row_tick != Some(first_event.tick) {
+            return;
+        }
+        if row.is_same_step(last, feed) && !row.has_other_server(first_event.node, feed) {
+            // A series is drawn at its newest rejection, so do not merge across that.
+            let mut between = feed.events[row.newest..position].iter();
+            if !between.any(|event| is_rejection(event) && must_follow(last, event, feed)) {
+                row.others.push(position);
+                rows.pop();
+            }
+            return;
+        }
+        let step_starts = row.place.iter().chain(&row.others);
+        let mut events = step_starts.flat_map(|start| &feed.events[*start..start + row.events]);
+        if events.any(|event| must_follow(last, event, feed)) {
+            return;
+        }
     }
 }
 
@@ -155,6 +192,12 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
     }
 }
 
+/// Whether two different servers began to write the same to their disks.
+fn is_same_write(a: &ClusterEvent, b: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
+    let write = |event| DiskWrite::of(event, feed.simulation, Wording::ONE);
+    a.node != b.node && write(a).is_some_and(|it| Some(it) == write(b))
+}
+
 /// Whether two servers rejected the same append in the same tick, equally often and for the same reason.
 pub(super) fn is_same_rejection(
     row: &FeedRow,
@@ -193,7 +236,7 @@ pub(super) fn concerned_server(event: &ClusterEvent) -> Option<NodeId> {
 
 /// Whether a step has to stay below an earlier event of its tick. A tick, unlike a round, can hold both a message's
 /// sending and its arrival. So a step also stays below those of its sender, and below requests and interventions.
-pub(super) fn must_follow(step: &FeedRow, earlier: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
+fn must_follow(step: &FeedRow, earlier: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
     if matches!(earlier.fact, Fact::Asked { .. }) || is_intervention(earlier) {
         return true;
     }

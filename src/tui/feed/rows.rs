@@ -9,15 +9,15 @@ use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::session::{Feed, Simulation};
 use crate::sim::check::Invariant;
+use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact, Outcome};
-use crate::sim::cluster::{ClusterEvent, ClusterView};
 
 /// The most rows that may separate similar events that are folded into one row.
 pub(super) const FOLD_LINES_MAX: usize = 6;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FeedRow {
-    /// Feed position of the row's oldest event, or of the newest in a series of rejections. `None` if the user followed
+    /// Feed position of the row's oldest event, or of the newest in a series. `None` if the user followed
     /// a chain of causes to an event that is not in the feed.
     pub place: Option<usize>,
     /// The number of events in the step, starting at `place`.
@@ -36,6 +36,11 @@ impl FeedRow {
     /// The feed positions of the events of the row's step, on all of its servers.
     pub(crate) fn step_positions(&self) -> impl Iterator<Item = usize> {
         self.place.iter().chain(&self.others).flat_map(|first| *first..first + self.events)
+    }
+
+    /// The feed position of the row's newest event, on any of its servers.
+    pub(super) fn last_position(&self) -> usize {
+        self.step_positions().fold(self.newest, usize::max)
     }
 
     /// Whether an event belongs to the row's step, on any of its servers.
@@ -133,7 +138,7 @@ pub(crate) fn line_of(
 /// The feed's events by position. Grouping reads each one several times, and a lookup in the feed searches its branches.
 pub(super) struct FeedEvents<'a> {
     pub(super) events: Vec<&'a ClusterEvent>,
-    cluster: ClusterView<'a>,
+    pub(super) simulation: &'a Simulation,
 }
 
 impl<'a> FeedEvents<'a> {
@@ -142,12 +147,12 @@ impl<'a> FeedEvents<'a> {
         let mut events = Vec::with_capacity(feed.len());
         events.extend(feed.newest_first());
         events.reverse();
-        Self { events, cluster: simulation.view() }
+        Self { events, simulation }
     }
 
     /// The last of the entries that an event removed from a log. It determines the others, by Log Matching.
     pub(super) fn last_removed(&self, event: &ClusterEvent) -> Option<LogPosition> {
-        let removal = self.cluster.node(event.node?)?.removals()?.by_event(event.id)?;
+        let removal = self.simulation.view().node(event.node?)?.removals()?.by_event(event.id)?;
         Some(removal.entries.last())
     }
 
@@ -156,7 +161,7 @@ impl<'a> FeedEvents<'a> {
         let repeats = |position: &usize| {
             is_repeat(self.events[*position], self.events[..*position].iter().rev().copied())
         };
-        !self.cluster.rules().is_pipelining()
+        !self.simulation.view().rules().is_pipelining()
             && row.events == 1
             && row.place.iter().chain(&row.others).all(repeats)
     }

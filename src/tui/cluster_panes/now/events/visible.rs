@@ -5,7 +5,7 @@ use super::wrapping::WrappedRow;
 use super::{first_row, rows};
 use crate::sim::explain::weight::{is_bookkeeping, is_deletion};
 use crate::tui::feed::filter::FeedFilter;
-use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::state::Pane;
 use crate::tui::state::layout::split_top;
 use crate::tui::view_model::View;
@@ -59,11 +59,15 @@ impl<'a> VisibleRows<'a> {
                     *view.ui.causes.filter() != FeedFilter::Off
                         || !step.into_iter().all(is_bookkeeping)
                 };
-                let later: Vec<_> = (cursor + 1..extent.count)
+                let mut later: Vec<_> = (cursor + 1..extent.count)
                     .rev()
                     .filter(is_notable)
                     .take(area.height.into())
                     .collect();
+                // Fit the rows about unanswered requests last, because the client's line says the same.
+                later.sort_by_key(|index| {
+                    view.events_of(&view.rows()[*index]).into_iter().all(leaves_client)
+                });
                 let news_count = 1 + later.len();
                 let order = [cursor].into_iter().chain(later).chain((first..cursor).rev());
                 rows.extend(order.map_while(|index| fitter.try_fit(index)));
