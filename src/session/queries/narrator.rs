@@ -8,7 +8,6 @@ use crate::session::parts::player::{PlaybackLimit, Player};
 use crate::session::parts::playhead::Playhead;
 use crate::session::parts::playhead::auto_narration::SavedRun;
 use crate::sim::check::Violation;
-use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::history::Moment;
 use crate::sim::play::condition::Condition;
@@ -258,15 +257,9 @@ impl<'a> Narrator<'a> {
         stretches
     }
 
-    /// The newest matching event since the play last started running.
-    pub(crate) fn newest_in_playback(
-        self,
-        predicate: impl Fn(&ClusterEvent) -> bool,
-    ) -> Option<&'a ClusterEvent> {
-        let newest_first = self.history.feed().newest_first();
-        let mut since_start =
-            newest_first.take_while(|event| event.id > self.playhead.playback_start());
-        since_start.find(|event| predicate(event))
+    /// The last event before the most recent playback began.
+    pub(crate) fn playback_start(self) -> EventId {
+        self.playhead.playback_start()
     }
 
     /// Whether a saved run is open, with automatic narration.

@@ -194,29 +194,6 @@ pub(crate) fn is_bookkeeping(event: &ClusterEvent) -> bool {
     event.off.is_none() && (is_waiting || Class::of(&event.fact) == Class::Bookkeeping)
 }
 
-/// Whether the audience needs to see an event during an animation. Bookkeeping passes too quickly to read, and lost
-/// messages follow from an earlier action.
-pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
-    event.row().notable
-        && !is_bookkeeping(event)
-        && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
-}
-
-/// Whether the presenter view tells an event during an animation. Commits are left to the text that follows.
-pub(crate) fn is_decisive(event: &ClusterEvent) -> bool {
-    event.fact.is_crash()
-        || matches!(
-            event.fact,
-            Fact::Node(
-                Event::Campaign { .. }
-                    | Event::VoteGranted { .. }
-                    | Event::VoteDenied { .. }
-                    | Event::Leader { .. }
-                    | Event::Truncated { .. }
-            ) | Fact::Partitioned { .. }
-        )
-}
-
 /// Whether an event changes the cluster from outside, as a crash, a heal or a setting does.
 pub(crate) fn is_intervention(event: &ClusterEvent) -> bool {
     !matches!(

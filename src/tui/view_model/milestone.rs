@@ -4,7 +4,8 @@ use super::View;
 use crate::raft::ids::NodeId;
 
 use crate::session::milestones::{KeyEvent, Kind, Milestone};
-use crate::sim::cluster::Fact;
+use crate::sim::cluster::{ClusterEvent, Fact};
+use crate::sim::explain::weight::Class;
 
 /// The most key events that are searched for a repair that has not ended.
 const REPAIR_EVENTS_MAX: usize = 64;
@@ -23,6 +24,18 @@ impl<'a> View<'a> {
             return None;
         }
         simulation.milestones().here()
+    }
+
+    /// The event to tell while a play is animated to its next text: the main one of its latest milestone.
+    pub(crate) fn animated_event(&self) -> Option<&'a ClusterEvent> {
+        let start = self.simulation.narrator().playback_start();
+        let milestone = self.simulation.milestones().latest_with(|it| {
+            it.conclusion.is_none()
+                && Class::of(&it.event.fact) != Class::Setup
+                && self.may_show(&it.event)
+        })?;
+        let events = milestone.events.into_iter().filter(|it| it.event.id > start);
+        events.min_by_key(|it| it.rank()).map(|it| &it.event)
     }
 
     /// The latest milestone, if it is in this tick.

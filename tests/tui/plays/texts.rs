@@ -16,9 +16,7 @@ fn narration_between_texts_uses_no_abbreviations() {
         window.app.work(1);
         read += &window.reading_column();
     }
-    assert!(
-        read.contains("s2 appends entry 2 from s1.") && read.contains("s1 answers x=1 with ok.")
-    );
+    assert!(read.contains("s2 appends entry 2 from s1.") && read.contains("s1 commits entry 2."));
 }
 
 #[test]
@@ -36,4 +34,20 @@ fn a_text_leaves_the_rows_and_why_in_view() {
         let mut window = TestWindow::shipped("figure-8").sized(size.0, size.1);
         window.sees("Figure 8").assert_status(5, "follower 0").sees("─ Now ─");
     }
+}
+
+#[test]
+fn narration_tells_an_answer_that_is_the_main_event() {
+    let mut window = TestWindow::playing(
+        "cluster 3\nelect s1\nsettle\nnote \"first\"\nsubmit s2 set x 1\ntick 2\nnote \"second\"\n",
+    );
+    window.keys("PgDn").press_and_step("PgDn", 0);
+    let mut read = String::new();
+    let mut guard = LoopGuard::for_steps("the end of the work");
+    while window.app.simulation.narrator().is_playing() {
+        guard.count();
+        window.app.work(1);
+        read += &window.reading_column();
+    }
+    assert!(read.contains("s2 refuses x=1."), "{read}");
 }

@@ -10,8 +10,6 @@ use crate::session::course::practice;
 use crate::session::last_sentence;
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::event::ClusterEvent;
-use crate::sim::explain::weight::{is_deletion, is_worth_showing};
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::cluster_panes::now::summary;
@@ -239,16 +237,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
 
 /// The latest event during the animation to a text.
 fn animation_text(view: &View<'_>) -> String {
-    let is_visible = |it: &ClusterEvent| is_worth_showing(it) && view.may_show(it);
-    let Some(newest) = view.simulation.narrator().newest_in_playback(is_visible) else {
-        return "Watch what happens.".to_owned();
-    };
-    // A deletion is never the last event of its step, but always the main one.
-    let deletion = view
-        .simulation
-        .narrator()
-        .newest_in_playback(|it| is_deletion(view.simulation, it) && it.cause == newest.cause);
-    let event = deletion.unwrap_or(newest);
+    let Some(event) = view.animated_event() else { return "Watch what happens.".to_owned() };
     words::sentence(&view.simulation.explainer().explain_as(event, Wording::IN_FULL).sentence())
 }
 

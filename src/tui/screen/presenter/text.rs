@@ -2,7 +2,6 @@
 
 use crate::session::Page;
 use crate::session::milestones::KeyEvent;
-use crate::sim::explain::weight::is_decisive;
 use crate::sim::history::Remark;
 use crate::tui::cluster_panes::now;
 use crate::tui::features::lesson::draw::page_rows;
@@ -86,11 +85,9 @@ fn lines_with_bold_sentence(
     presenter_lines(view, rows, area)
 }
 
-/// During the animation to a text there is time only for decisive events. The text gives the reasons.
+/// During the animation to a text there is time only for the main event. The text gives the reasons.
 fn animation_rows(view: &View<'_>) -> Vec<SheetRow> {
-    let newest =
-        view.simulation.narrator().newest_in_playback(|it| is_decisive(it) && view.may_show(it));
-    deletion_rows(view).unwrap_or_else(|| match newest {
+    deletion_rows(view).unwrap_or_else(|| match view.animated_event() {
         Some(event) => vec![SheetRow::Bold(view.simulation.explain(event).sentence())],
         None => vec![SheetRow::Bright("Watch what happens.".to_owned())],
     })
