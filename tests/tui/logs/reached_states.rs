@@ -9,7 +9,7 @@ use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
 use crate::tui::picture::reader::read_row;
 use granary::cluster::NodeView;
-use granary::exam::{Analysis, Logs, AnswerRow, Verdict};
+use granary::exam::{Analysis, AnswerRow, Logs, Verdict};
 use granary::explain::facts::{Committed, Facts};
 use granary::ids::{NodeId, Term};
 use granary::rng::{Purpose, SeededRng};

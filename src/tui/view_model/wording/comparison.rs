@@ -62,18 +62,13 @@ fn captions_without_verdict(
 ) -> Vec<String> {
     let fields = format!("prevLogIndex {}, prevLogTerm {}", prev.index, prev.term);
     let Some(moved) = next_index_move else {
-        return vec![format!("{link}: {fields}"), fields, format!("checks #{}", prev.index)];
+        return vec![format!("{link}: {fields}"), fields];
     };
     let moved = format!("nextIndex {}", moved.text(theme));
-    vec![
-        format!("{link}: {moved}, so {fields}"),
-        format!("{moved}, so {fields}"),
-        format!("{link}: {moved}"),
-        moved,
-    ]
+    vec![format!("{link}: {moved}, so {fields}"), format!("{link}: {moved}")]
 }
 
-/// The check in the words of Figure 2, longest first: `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
+/// The check in the words of Figure 2: `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
 fn check_captions(link: &str, check: &Check) -> Vec<String> {
     let Check { follower, prev: LogPosition { index, term }, result, .. } = *check;
     let (connective, verdict) = match result {
@@ -86,19 +81,8 @@ fn check_captions(link: &str, check: &Check) -> Vec<String> {
         Some(PrevEntry::LogStart) => (", so", "any log matches".to_owned()),
         Some(PrevEntry::Compacted) => (", and", format!("{follower} found a match")),
     };
-    let short_verdict = match result {
-        Some(PrevEntry::OtherTerm(other_term)) => format!("{follower}'s is {other_term}"),
-        Some(PrevEntry::SameTerm) => format!("{follower}'s is {term}"),
-        _ => verdict.clone(),
-    };
-    let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
-    vec![
-        format!("{link}: {fields}{connective} {verdict}"),
-        format!("{fields}{connective} {verdict}"),
-        format!("{fields}; {short_verdict}"),
-        format!("#{index}, term {term}{connective} {verdict}"),
-        if result.is_some() { verdict } else { format!("{verdict} #{index}") },
-    ]
+    let full = format!("prevLogIndex {index}, prevLogTerm {term}{connective} {verdict}");
+    vec![format!("{link}: {full}"), full, format!("#{index}, term {term}{connective} {verdict}")]
 }
 
 fn vote_captions(
@@ -116,8 +100,6 @@ fn vote_captions(
     };
     vec![
         format!("{link}: {fields}; {voter_end}"),
-        format!("{fields}; {voter_end}"),
         format!("{fields}; {voter}'s log ends at #{}", voter_last.index),
-        "compared for the vote".to_owned(),
     ]
 }
