@@ -61,8 +61,8 @@ fn the_prompt_takes_short_names_and_advises_the_right_form() {
     }
     for (line, advice) in [
         ("slow s5", "`latency s2 3`"),
-        ("set delay s5 10", "`latency s5 10`"),
-        ("set latency s5 10", "`latency s5 10`"),
+        ("set delay s5 10", "`latency SERVER TICKS`"),
+        ("set latency s5 10", "`latency SERVER TICKS`"),
         ("latency 4", "`set delay 3`"),
         ("latency s4", "`latency s4 3`"),
         ("latency s1 s2 6", "`latency s1 | s2 6`"),

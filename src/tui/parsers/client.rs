@@ -205,27 +205,12 @@ fn parse_single_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
     let Some((key, rest)) = split_key(text) else {
         return Err(format!("a key is missing: type {verb} KEY"));
     };
-    let whole = quoted(text);
-    if !starts_with_quote(text)
-        && (key.ends_with('*') || text.starts_with("--") || text.contains(" --"))
-    {
+    let has_pattern_or_option =
+        !starts_with_quote(text) && (key.ends_with('*') || key.starts_with("--"));
+    if has_pattern_or_option || !rest.is_empty() {
         return Err(format!(
-            "there are no patterns or options: type {verb} KEY, or {verb} {whole} if that is the key"
-        ));
-    }
-    if rest.starts_with('=') {
-        return Err(format!(
-            "{verb} takes no value: type {verb} {key}, or {verb} {whole} if that is the key"
-        ));
-    }
-    if !rest.is_empty() {
-        let first = text[..text.len() - rest.len()].trim_end();
-        let (preposition, server) = first_word(rest);
-        if is_one_of(preposition, "from on at via") && typed_server::parse(server).is_some() {
-            return Err(format!("the server comes first: type {server} {verb} {first}"));
-        }
-        return Err(format!(
-            "{verb} takes one key: type {verb} {first}; {verb} {rest} for several, or {verb} {whole} for one with spaces"
+            "{verb} takes one key, and no pattern: type {verb} KEY, or SERVER {verb} KEY. If all of that is the key, type {verb} {}",
+            quoted(text)
         ));
     }
     Ok(key.as_bytes().into())
@@ -293,10 +278,10 @@ fn parse_write(text: &str) -> Result<Request, String> {
             "type one command at a time, or {literal} if all of that is the value"
         ));
     }
-    if !rest.starts_with('=')
-        && let Some(write) = without_options(typed_key, value)
-    {
-        return Err(format!("set takes only a key and a value: type {write}, or {literal}"));
+    if !rest.starts_with('=') && has_foreign_syntax(value) {
+        return Err(format!(
+            "set takes only a key and a value: type KEY=VALUE, or SERVER KEY=VALUE. If all of that is the value, type {literal}"
+        ));
     }
     let value = match split_quoted(value) {
         Some((content, "")) => content,
@@ -322,10 +307,8 @@ fn is_unsupported(line: &str) -> bool {
     is_one_of(first_word(line).0, UNSUPPORTED_VERBS) || cluster_verb(line).is_some()
 }
 
-/// Strips other programs' syntax from a value, such as Redis's `EX 60` or the `to` of `set x to 5`, and returns the
-/// write to suggest. Returns `None` if there is nothing to strip.
-fn without_options(key: &str, value: &str) -> Option<String> {
-    let all_words = split_unquoted(value, " ");
+/// Whether a value seems to include more, such as Redis's `EX 60`, the `to` of `set x to 5`, or a server.
+fn has_foreign_syntax(value: &str) -> bool {
     let is_server =
         |word: &str| typed_server::parse(word).is_some() && word.starts_with(['s', 'S']);
     let is_option = |word: &&str| {
@@ -333,24 +316,13 @@ fn without_options(key: &str, value: &str) -> Option<String> {
             || word.strip_prefix("--").is_some_and(|name| !name.is_empty())
             || word.strip_prefix('@').is_some_and(is_server)
     };
-    let (server, words) = match &all_words[..] {
-        [words @ .., preposition, last]
-            if !words.is_empty() && is_one_of(preposition, "on to at via") && is_server(last) =>
-        {
-            (format!("{last} "), words)
+    match &split_unquoted(value, " ")[..] {
+        [_, .., last] if is_server(last) => true,
+        [first, rest @ ..] if !rest.is_empty() => {
+            is_one_of(first, CONNECTIVES) || rest.iter().any(is_option)
         }
-        [words @ .., last]
-            if !words.is_empty() && last.strip_prefix('@').is_some_and(is_server) =>
-        {
-            (format!("{} ", &last[1..]), words)
-        }
-        words => (String::new(), words),
-    };
-    let kept = match words {
-        [first, _, ..] if is_one_of(first, CONNECTIVES) => &words[1..],
-        _ => words.iter().skip(1).position(is_option).map_or(words, |last| &words[..=last]),
-    };
-    (kept.len() < all_words.len()).then(|| format!("{server}{key}={}", kept.join(" ")))
+        _ => false,
+    }
 }
 
 /// Accepts `KEY=VALUE` and `x 5`, but rejects a line whose first word is more likely a command than a key.
@@ -362,34 +334,21 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
     if let Some((_, instead)) = ALTERNATIVES.iter().find(|(verbs, _)| is_one_of(word, verbs)) {
         return Err(unsupported(instead));
     }
-    if is_unsupported(text) || rest.is_empty() || word.contains(['(', '{', '=']) {
+    let has_operator = rest.starts_with(['+', '-', '*']) && rest[1..].starts_with(['=', '+', '-']);
+    if is_unsupported(text) || rest.is_empty() || word.contains(['(', '{', '=']) || has_operator {
         return Err(unsupported(FORMS));
     }
-    let words = split_unquoted(rest, " ");
-    let key = word.trim_end_matches(':');
-    let write = without_options(key, rest).unwrap_or_else(|| format!("{key}={rest}"));
-    if rest.starts_with(['+', '-', '*']) && rest[1..].starts_with(['=', '+', '-']) {
-        return Err(unsupported(&format!("{word}=VALUE")));
-    }
-    if is_pair(rest) && split_serial(&format!("{rest} {word}")).is_some() {
-        return Err(format!("the client and the number come last: type {rest} {word}"));
-    }
-    if let Some(verb) = misspelled_verb(word, words.len() > 1 || is_pair(rest)) {
+    let has_second_key = is_pair(rest) && rest.starts_with(char::is_alphanumeric);
+    let has_more = split_unquoted(rest, " ").len() > 1 || has_second_key;
+    if let Some(verb) = misspelled_verb(word, has_more) {
         return Err(format!(
-            "did you mean {verb} {rest}? To write a key named {word}, type {write}"
+            "did you mean {verb} {rest}? To write a key named {word}, type {word}=VALUE"
         ));
     }
-    if is_pair(rest)
-        && rest.starts_with(char::is_alphanumeric)
-        && let Some((key, value)) = text.split_once('=')
-    {
+    if has_more || word.ends_with(':') {
         return Err(format!(
-            "a key with a space needs quotes: type {}={value}, or {rest}",
-            quoted(key.trim_end())
+            "`{word}` is not set, get or delete: type a line such as x=5, s2 x=5 or x+=1 c1:1. Put quotes around a key that has spaces"
         ));
-    }
-    if words.len() > 1 || word.ends_with(':') {
-        return Err(format!("`{word}` is not set, get or delete; to write that key, type {write}"));
     }
     Ok(())
 }

@@ -74,8 +74,8 @@ fn at_most_ten_errors_are_reported_and_only_one_about_a_whole_text() {
 #[test]
 fn a_write_with_set_and_answers_on_later_lines_get_advice() {
     for (text, advice) in [
-        ("set x 1", "use `submit x=1`"),
-        ("tick\nSET City = \"New York\"", "use `submit City=\"New York\"`"),
+        ("set x 1", "use `submit KEY=VALUE`"),
+        ("tick\nSET City = \"New York\"", "use `submit KEY=VALUE`"),
         ("ask \"Who?\"\n  | \"s1\"\n  | *\"s2\"", "end the line before it with `|`"),
         ("ask \"Who?\" |\n \"s1\"\n *\"s2\"", "end the line before it with `|`"),
         ("ask \"Who?\" | \"s1\" | *\"s2\"\n| \"s3\"", "end the line before it with `|`"),

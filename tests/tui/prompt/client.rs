@@ -97,11 +97,11 @@ fn other_commands_are_refused_with_what_to_type() {
             ("put x", "set x VALUE"),
             ("x=", "a value is missing"),
             ("heal", "press Esc, then H"),
-            ("SET token abc EX 60", "type token=abc, or"),
-            ("set x to 5", "type x=5, or"),
+            ("SET token abc EX 60", r#"token="abc EX 60""#),
+            ("set x to 5", "takes only a key and a value"),
             ("gte name", "did you mean get name?"),
             ("sett a 1", "did you mean set a 1?"),
-            ("first name=Ann", r#"type "first name"=Ann"#),
+            ("first name=Ann", "quotes around a key that has spaces"),
             ("del a b", r#"delete "a b""#),
             ("x=\"open", r#"x="\"open""#),
             ("s7 x=1", "there is no s7"),
@@ -310,7 +310,7 @@ fn a_second_command_is_never_stored_as_part_of_a_value() {
         &[
             ("KEYS *", "K shows all keys"),
             ("MGET a b", "get a; get b"),
-            ("get city from s3", "s3 get city"),
+            ("get city from s3", "SERVER get KEY"),
         ],
     );
 }

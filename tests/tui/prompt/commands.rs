@@ -297,14 +297,21 @@ fn the_examples_in_a_refusal_are_possible_at_that_moment() {
 }
 
 #[test]
-fn a_server_after_a_write_stays_in_the_advice() {
+fn a_server_after_a_write_is_not_stored_in_its_value() {
     assert_refused(
         "c",
         &[
-            ("put x 9 on s2", "type s2 x=9,"),
-            ("set city to New York at s4", "type s4 city=New York,"),
-            ("x 9 @s3", "type s3 x=9"),
+            ("put x 9 on s2", "set takes only a key and a value"),
+            ("put x 9 s2", "SERVER KEY=VALUE"),
+            ("set city to New York at s4", "set takes only a key and a value"),
+            ("x 9 @s3", "`x` is not set, get or delete"),
         ],
     );
-    assert_runs("c", &[("s4 city=New York", r#"submit s4 set city "New York""#)]);
+    assert_runs(
+        "c",
+        &[
+            ("s4 city=New York", r#"submit s4 set city "New York""#),
+            ("url /a?b=c", r#"submit set url "/a?b=c""#),
+        ],
+    );
 }

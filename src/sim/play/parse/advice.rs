@@ -2,13 +2,10 @@
 
 use super::numbers::number_mistake;
 use super::pieces::{Piece, index_at, pieces, statement_at};
-use crate::sim::cluster::LATENCY_MAX;
 use crate::sim::play::names::node_word;
-use crate::sim::play::parse_error::{ParseError, ParseErrorKind, printable_word};
-use crate::sim::play::print::value_text;
+use crate::sim::play::parse_error::{ParseError, ParseErrorKind};
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::statement::SourcePosition;
-use crate::sim::play::verbs::latency::EXAMPLE_TICKS;
 use crate::sim::play::verbs::verb_named;
 
 const QUESTION_ADVICE: &str =
@@ -42,17 +39,19 @@ pub(super) fn advise(typed: &str, text: &str, error: ParseError) -> ParseError {
     {
         return with_advice(QUESTION_ADVICE);
     }
-    if let Some(statement) = intended_latency(piece) {
-        let message = format!("to slow only some links, use `{statement}`");
-        return ParseError::custom(error.place, message);
+    if names_slow_server(piece) {
+        return ParseError::custom(
+            error.place,
+            "to slow only some links, use `latency SERVER TICKS`",
+        );
     }
     if let Some(message) = number_mistake(&piece.as_typed(typed)) {
         return ParseError::custom(error.place, message);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })
-        && let Some(write) = intended_write(&pieces[index], error.place)
+        && looks_like_write(piece, error.place)
     {
-        return with_advice(&format!("to write a value, use `submit {write}`"));
+        return with_advice("to write a value, use `submit KEY=VALUE`");
     }
     error
 }
@@ -81,34 +80,26 @@ fn has_detached_choices(pieces: &[Piece<'_>], index: usize) -> bool {
         && pieces.get(statement.end).is_some_and(is_choice)
 }
 
-/// Recognises `set x 1` or `set x=1` as an attempt to write a key, and returns `x=1` to suggest. The error must be at
-/// `x`, and `x` must not be a setting.
-fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
-    let (verb, arguments) = piece.text.split_once([' ', '\t'])?;
-    let (key, value) = arguments.trim_start().split_once([' ', '\t', '='])?;
-    let is_setting = SETTINGS.iter().any(|row| row.word.eq_ignore_ascii_case(key));
-    if !verb.eq_ignore_ascii_case("set") || is_setting || piece.word_at(error) != key {
-        return None;
-    }
-    // Require a one-letter key or a quoted value. Something like `set timeout 5` is more likely a misnamed setting.
+/// Recognises `set x 1` and `set x=1`. The error must be at `x`.
+fn looks_like_write(piece: &Piece<'_>, error: SourcePosition) -> bool {
+    let key = piece.word_at(error);
+    // Something like `set timeout 5` is more likely a misnamed setting.
     let has_one_letter = key.chars().filter(|c| c.is_alphabetic()).count() == 1;
-    if !(has_one_letter || value.ends_with('"')) || verb_named(&key.to_lowercase()).is_some() {
-        return None;
-    }
-    let value = value.trim_start_matches([' ', '\t', '=']).trim_matches('"');
-    let write = format!("{}={}", value_text(key.as_bytes()), value_text(value.as_bytes()));
-    let is_printable = !write.contains('\\') && printable_word(&write) == write;
-    Some(if is_printable { write } else { "KEY=VALUE".to_owned() })
+    let mut words = piece.text.split([' ', '\t', '=']).filter(|word| !word.is_empty());
+    words.next().is_some_and(|verb| verb.eq_ignore_ascii_case("set"))
+        && words.next() == Some(&key)
+        && SETTINGS.iter().all(|row| !row.word.eq_ignore_ascii_case(&key))
+        && verb_named(&key.to_lowercase()).is_none()
+        && words.next().is_some()
+        && (has_one_letter || piece.text.ends_with('"'))
 }
 
-/// Recognises `slow s5` or `set delay s5 10`, and returns the `latency` statement to suggest.
-fn intended_latency(piece: &Piece<'_>) -> Option<String> {
-    let words: Vec<_> = piece.text.split_whitespace().collect();
-    let (["slow", server, rest @ ..] | ["set", "delay" | "latency", server, rest @ ..]) =
-        &words[..]
-    else {
-        return None;
-    };
-    let ticks = rest.last().and_then(|word| word.parse().ok()).filter(|it| *it <= LATENCY_MAX);
-    Some(format!("latency {} {}", node_word(server)?, ticks.unwrap_or(EXAMPLE_TICKS)))
+/// Recognises `slow s5` and `set delay s5 10`.
+fn names_slow_server(piece: &Piece<'_>) -> bool {
+    match piece.text.split_whitespace().collect::<Vec<_>>()[..] {
+        ["slow", server, ..] | ["set", "delay" | "latency", server, ..] => {
+            node_word(server).is_some()
+        }
+        _ => false,
+    }
 }
