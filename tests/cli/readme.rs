@@ -56,7 +56,7 @@ fn code(text: &str) -> String {
 #[test]
 fn the_manuals_sign_table_matches_the_legend() {
     let window = TestWindow::of(5);
-    let lines = help("", &window.app.view()).into_iter().map(|row| row.line);
+    let lines = help(&window.app.view()).into_iter().map(|row| row.line);
     let mut expected = vec!["| you see | it means |".to_owned(), "|---|---|".to_owned()];
     for line in lines.skip_while(|line| *line != HelpLine::Group(LEGEND_TITLE.to_owned())) {
         if let HelpLine::Key { keys, about, .. } = line {

@@ -10,7 +10,7 @@
 //! returns to a lower term.
 //!
 //! [`model`] holds the logs, [`text`] reads and writes them, [`solver`] decides what is possible, and [`answers`] puts the
-//! results into words and plays. Each of these imports only from those before it. What also holds for a running cluster
+//! results into words and plays. Each uses only those before it, except that `model` and `text` use each other. What also holds for a running cluster
 //! is in `explain`: the [tree of logs](crate::sim::explain::facts::log_tree), and its
 //! [future](crate::sim::explain::facts::future).
 

@@ -1,6 +1,6 @@
 //! The panes that show the cluster. They depend on no feature, and drawing changes nothing but the buffer.
 //!
-//! Begin with [`server`], which is the shortest, and then read [`logs`], which has the rows of the servers. Those two have a
+//! Begin with [`server`], which is short, and then read [`logs`], which has the rows of the servers. Those two have a
 //! fixed position, as do [`messages`], [`ring`], [`time`], [`states`], [`now`], [`store`] and [`variables`].
 //! [`details`] and [`members`] open as overlays. [`crate::tui::features`] has the steps for adding a pane.
 //!

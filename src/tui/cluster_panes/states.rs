@@ -398,7 +398,7 @@ impl Canvas<'_> {
 fn marked_name(view: &View<'_>, node: NodeView<'_>) -> String {
     let signs = view.theme.signs;
     let symbol = match view.server_status(node) {
-        ServerStatus::Stale | ServerStatus::Alone(_) => signs.stale,
+        ServerStatus::Stale | ServerStatus::Alone => signs.stale,
         ServerStatus::PreCandidate => signs.timeout,
         ServerStatus::Learner | ServerStatus::Removed | ServerStatus::New => signs.outside,
         ServerStatus::Paused => signs.held,

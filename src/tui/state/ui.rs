@@ -25,7 +25,7 @@ pub const SERVERS_MAX: u64 = 9;
 
 /// The window's state for one run, apart from the simulation. The fields of each part are private to its owner.
 ///
-/// Logs, Messages, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
+/// Logs, Messages, Time and Now are the names of panes. A text is a page of the open play, such as a note or a question.
 #[derive(Clone, Debug, Default)]
 pub struct Ui {
     // Shared by all features.

@@ -260,7 +260,6 @@ impl Theme {
         label = foreground(LABEL_DARK, LABEL_LIGHT, DIM); // headings, units, ticks
         faint = foreground(243, 243, DIM);                // the next index, future ticks, stopped timers
         rule = foreground(239, 248, DIM);                 // lines above panes
-        link = foreground(238, 248, DIM);                 // links of the network
         track = background(TRACK_DARK, 253);              // key caps, and the names of servers that take no part
         row = background(CARD_DARK, 255);                 // the row of the cursor
     }
@@ -283,7 +282,7 @@ impl Theme {
         }
     }
 
-    /// For the state of the window, such as PAUSED.
+    /// For a notice about the state of the window.
     pub(crate) fn badge(&self) -> Style {
         match self.palette {
             Palette::Dark | Palette::Light => self.loud().patch(self.track()).patch(BOLD),
@@ -313,7 +312,7 @@ impl Theme {
         }
     }
 
-    /// For the `!` before a conflicting term, and a violated invariant.
+    /// For a violated invariant.
     pub(crate) fn alarm(&self) -> Style {
         match self.palette {
             Palette::Never => BOLD.add_modifier(Modifier::REVERSED),
@@ -368,7 +367,7 @@ impl Theme {
         }
     }
 
-    /// For a follower's name, and a stale leader.
+    /// A weaker fill of a term, for a candidate or a stale leader.
     pub fn tint(&self, term: Term) -> Style {
         let tints = match self.palette {
             Palette::Never | Palette::Sixteen => return PLAIN,

@@ -1,7 +1,7 @@
 //! Decides what the panes may show, so that they need not know about lessons, questions or role play.
 //!
 //! Most things are left out because they would give away the answer to a question. Keywords in a note can bring a mark
-//! back: see [`super::prose`]. The words of a question and of its choices never do.
+//! back: see [`super::page_text`]. The words of a question and of its choices never do.
 
 use super::View;
 use super::page_text::PageText;

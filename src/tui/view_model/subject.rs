@@ -85,19 +85,12 @@ impl<'a> FrameSubject<'a> {
     /// Like [`Self::link`], but a reply gives the link of the request that it answers.
     pub(super) fn request_link(self) -> Option<(NodeId, NodeId)> {
         let (from, to) = self.link()?;
-        let (_, summary) = self.contents()?;
-        Some(if summary.kind().is_reply() { (to, from) } else { (from, to) })
-    }
-
-    /// The term and the contents, if the subject is a message, lost or not.
-    pub(crate) fn contents(self) -> Option<(Term, MessageSummary)> {
-        match self {
-            Self::Message(SubjectMessage { flight, .. }) => {
-                Some((flight.envelope.term, MessageSummary::of(&flight.envelope)))
-            }
-            Self::Lost(lost, _) => Some((lost.term, lost.summary)),
-            Self::Step(_) | Self::Other => None,
-        }
+        let is_reply = match self {
+            Self::Message(message) => message.flight.envelope.message.kind().is_reply(),
+            Self::Lost(lost, _) => lost.summary.kind().is_reply(),
+            Self::Step(_) | Self::Other => false,
+        };
+        Some(if is_reply { (to, from) } else { (from, to) })
     }
 }
 

@@ -38,9 +38,13 @@ fn the_help_explains_symbols_and_marks_active_keys() {
     let mut window = TestWindow::of(5);
     window.keys("? no-op").sees("an entry without a command");
     let view = window.app.view().without_overlays();
-    let is_active = |words: &str| match &help(words, &view)[1].line {
-        HelpLine::Key { active, .. } => *active,
-        HelpLine::Group(name) => panic!("{name} is a heading"),
+    let rows = help(&view);
+    let is_active = |words: &str| {
+        let active = rows.iter().find_map(|row| match &row.line {
+            HelpLine::Key { about, active, .. } if about.contains(words) => Some(*active),
+            _ => None,
+        });
+        active.unwrap_or_else(|| panic!("no key is described as `{words}`"))
     };
     assert!(!is_active("choose this answer") && !is_active("close the alarm"));
     assert!(is_active("advance the clock by one"));

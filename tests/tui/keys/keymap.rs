@@ -292,20 +292,19 @@ fn the_footer_shows_only_active_keys() {
 }
 
 #[test]
-fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
+fn the_help_lists_all_keys_and_runs_only_active_ones() {
     let open = after("", "?");
     let beneath = open.view().without_overlays();
-    let all = help("", &beneath);
+    let all = help(&beneath);
     let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
     assert_eq!(all.len(), listed + KeyGroup::ALL.len() + SIGNS.len() + 1);
-    let found = help("CRASH S1", &beneath);
-    let [heading, kill] = &found[..] else {
-        panic!("one key crashes, not {}", found.len());
+    let can_crash = |keys| {
+        let rows = help(&after("", keys).view().without_overlays());
+        let is_crash = |line: &HelpLine| matches!(line, HelpLine::Key { keys, .. } if keys == "x");
+        rows.iter().find(|row| is_crash(&row.line)).expect("x is listed").run.is_ok()
     };
-    assert_eq!(heading.line, HelpLine::Group("Servers".to_owned()));
-    assert!(kill.run.is_ok());
-    assert!(help("crash s1", &after("", "x?").view().without_overlays())[1].run.is_err());
-    assert!(help("no such word", &beneath).is_empty());
+    assert!(can_crash("?"));
+    assert!(!can_crash("x?"));
 }
 
 #[test]

@@ -4,7 +4,8 @@
 //! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 //!
 //! - Begin with [`Facts`], in this file. [`counts`], [`reach`], [`links`], [`latency`] and [`server_status`] add to it.
-//! - [`blockers`], [`change`], [`election`], [`conflict`], [`stores`], [`topics`] and [`disturbance`] each examine one aspect of the cluster.
+//! - [`blockers`], [`change`], [`election`], [`conflict`], [`reads`], [`retries`], [`stores`], [`topics`] and [`disturbance`]
+//!   each examine one aspect of the cluster.
 //! - [`situation`] sums it all up, and [`conclusions`] has the states at which a lecturer would stop.
 //! - [`log_tree`] and [`future`] need only the logs, so `exam` uses them too.
 

@@ -9,6 +9,7 @@ use crate::sim::cluster::event::{Cause, ClusterEvent, Fact, Loss};
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::wording::explain_in;
+use crate::sim::explain::wording::names::message_name;
 
 pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
     let mut answer = Answer::new(format!("why is {number} still in flight?"));
@@ -65,8 +66,8 @@ fn answer_past_message(cx: &AnswerContext<'_>, message: MessageNumber) -> Answer
         Loss::QueueFull => "too many messages were in flight on the link".to_owned(),
         _ => explain_in(cx.run, event).because,
     };
-    let kind = kind.name();
-    answer.add_reason(format!("{from}'s {kind} to {to} was lost at tick {}: {cause}", event.tick));
+    let message = message_name((from, to), kind);
+    answer.add_reason(format!("{message} was lost at tick {}: {cause}", event.tick));
     answer
 }
 

@@ -4,7 +4,7 @@
 //! ([`ahead`]), and never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a
 //! prediction. Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has
 //! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`]. They share `outlook`,
-//! which predicts what happens if the user only waits, `replies`, which predicts votes, and `remedies`.
+//! which predicts what happens if the user only waits, `replies`, which predicts votes, `remedies`, `latency` and `loss`.
 
 pub(crate) mod ahead;
 pub mod commits;
@@ -53,13 +53,6 @@ pub enum WhyQuestion {
 pub trait EventHistory {
     /// The newest matching event.
     fn last_of(&self, is_wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent>;
-}
-
-/// Events in chronological order.
-impl EventHistory for Vec<ClusterEvent> {
-    fn last_of(&self, is_wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> {
-        self.iter().rev().find(|event| is_wanted(event))
-    }
 }
 
 /// An answer: reasons, what is missing, and what could be done.

@@ -271,10 +271,7 @@ fn explain_read(
 ) {
     let id = node.id();
     if node.is_paused() {
-        answer.add_reason(format!(
-            "{request} is waiting at {id}, which is {}",
-            cx.facts.view.paused_word()
-        ));
+        answer.add_reason(describe_wait_at_paused(cx, request, id));
         return;
     }
     match node.read_hold(request) {
@@ -379,10 +376,7 @@ pub(super) fn answer_request(cx: &AnswerContext<'_>, request: RequestId) -> Answ
             answer.add_rule_reason(RuleName::AnswerWhenCommitted, text);
             answer.include(commits::answer(cx, index, Some(id)));
         } else {
-            answer.add_reason(format!(
-                "{request} is waiting at {id}, which is {}",
-                view.paused_word()
-            ));
+            answer.add_reason(describe_wait_at_paused(cx, request, id));
         }
     } else {
         explain_last_event(cx, request, &mut answer);
@@ -390,6 +384,10 @@ pub(super) fn answer_request(cx: &AnswerContext<'_>, request: RequestId) -> Answ
     }
     answer.advise(cx, &[Suggestion::submit()], &is_answer(request));
     answer
+}
+
+fn describe_wait_at_paused(cx: &AnswerContext<'_>, request: RequestId, id: NodeId) -> String {
+    format!("{request} is waiting at {id}, which is {}", cx.facts.view.paused_word())
 }
 
 /// The server at which a request waits, and the index of the request's entry. A paused server has not appended one yet.

@@ -67,10 +67,10 @@ pub(crate) fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     match view.server_status(node) {
         ServerStatus::Leader => format!("leader of term {term}"),
         ServerStatus::Stale => format!("stale leader of term {term}"),
-        ServerStatus::Alone(_) if view.facts.is_in_minority(node) => {
+        ServerStatus::Alone if view.facts.is_in_minority(node) => {
             format!("minority leader of term {term}")
         }
-        ServerStatus::Alone(_) => format!("leader, {}", view.facts.reach_phrase(node)),
+        ServerStatus::Alone => format!("leader, {}", view.facts.reach_phrase(node)),
         ServerStatus::Candidate => format!("candidate in term {term}"),
         ServerStatus::PreCandidate => format!("asks who would vote for it in term {}", term.next()),
         ServerStatus::Follower => format!("follower in term {term}"),

@@ -145,7 +145,7 @@ impl Canvas<'_> {
         }
     }
 
-    /// Draws a server's name before its lane, and its role's symbol if that fits.
+    /// Draws a server's name before its lane.
     fn draw_name(&mut self, node: NodeView<'_>) {
         let Self { view, diagram, area, .. } = *self;
         let theme = view.theme;

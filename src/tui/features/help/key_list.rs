@@ -1,4 +1,4 @@
-//! Key help: the bindings grouped by heading, searchable, each line with the action that Enter runs.
+//! Key help: the bindings grouped by heading, each line with the action that Enter runs.
 
 use super::legend::{LEGEND_TITLE, SIGNS};
 use crate::tui::state::{Mode, Pane};
@@ -21,62 +21,39 @@ pub struct HelpRow {
     pub run: Result<ResolvedKey, &'static str>,
 }
 
-/// The lines that match a search, or all lines if it is empty. Empty groups are left out.
-///
-/// The search ignores case. Availability is checked against `beneath`, the view without the help.
-pub fn help(search: &str, beneath: &View<'_>) -> Vec<HelpRow> {
-    let search = search.to_lowercase();
-    let bindings = beneath.keymap.bindings;
+/// All keys and signs, in their groups. Availability is checked against `beneath`, the view without the help.
+pub fn help(beneath: &View<'_>) -> Vec<HelpRow> {
+    let heading = |title: &str, refusal| HelpRow {
+        line: HelpLine::Group(title.to_owned()),
+        run: Err(refusal),
+    };
     let mut rows = Vec::new();
     for (group, title) in KeyGroup::ALL {
-        let mut group_rows = Vec::new();
-        for binding in
-            bindings.iter().filter(|binding| binding.group == group && binding.is_listed())
-        {
-            if let Some(sentence) = binding.description(beneath)
-                && is_match(binding, sentence, &search)
-            {
-                group_rows.push(key_row(binding, sentence, beneath));
-            }
+        let bindings =
+            beneath.keymap.bindings.iter().filter(|it| it.group == group && it.is_listed());
+        let mut keys = bindings
+            .filter_map(|it| Some(key_row(it, it.description(beneath)?, beneath)))
+            .peekable();
+        if keys.peek().is_some() {
+            rows.push(heading(title, ON_HEADING));
+            rows.extend(keys);
         }
-        push_group(&mut rows, title, ON_HEADING, group_rows);
     }
-    let legend_refusal = "this is a heading: the lines below it explain signs";
-    push_group(&mut rows, LEGEND_TITLE, legend_refusal, legend_rows(&search));
+    rows.push(heading(LEGEND_TITLE, "this is a heading: the lines below it explain signs"));
+    rows.extend(legend_rows());
     rows
 }
 
-/// Adds a group below its heading, unless it is empty. `refusal` is shown if Enter is pressed on the heading.
-fn push_group(
-    rows: &mut Vec<HelpRow>,
-    title: &str,
-    refusal: &'static str,
-    group_rows: Vec<HelpRow>,
-) {
-    if !group_rows.is_empty() {
-        rows.push(HelpRow { line: HelpLine::Group(title.to_owned()), run: Err(refusal) });
-        rows.extend(group_rows);
-    }
-}
-
-/// The legend entries that match a search.
-pub(super) fn legend_rows(search: &str) -> Vec<HelpRow> {
-    let mut rows = Vec::new();
-    for (sign, about, _) in SIGNS {
-        if has_words(&format!("{sign} {about}"), search) {
-            let line = HelpLine::Key {
-                keys: (*sign).to_owned(),
-                label: String::new(),
-                about: (*about).to_owned(),
-                active: true,
-            };
-            rows.push(HelpRow {
-                line,
-                run: Err("this line explains a sign: choose the line of a key"),
-            });
-        }
-    }
-    rows
+pub(super) fn legend_rows() -> impl Iterator<Item = HelpRow> {
+    SIGNS.iter().map(|(sign, about, _)| HelpRow {
+        line: HelpLine::Key {
+            keys: (*sign).to_owned(),
+            label: String::new(),
+            about: (*about).to_owned(),
+            active: true,
+        },
+        run: Err("this line explains a sign: choose the line of a key"),
+    })
 }
 
 fn key_row(binding: &KeyBinding, sentence: &str, beneath: &View<'_>) -> HelpRow {
@@ -113,18 +90,8 @@ fn resolve_first_key(
     }
 }
 
-fn is_match(binding: &KeyBinding, sentence: &str, search: &str) -> bool {
-    search.is_empty()
-        || has_words(&format!("{} {sentence} {}", binding.shown(), binding.verb), search)
-}
-
 /// The fewest bytes that are left of a word when its suffix is stripped.
 const STEM_LEN_MIN: usize = 5;
-
-/// Whether each word of `search`, which must be lower case, begins a word of the text.
-fn has_words(text: &str, search: &str) -> bool {
-    search.split_whitespace().all(|word| has_word(&text.to_lowercase(), word))
-}
 
 /// Whether any word of `text` starts with the stem of `word`. Both must be lower case.
 pub(super) fn has_word(text: &str, word: &str) -> bool {

@@ -29,7 +29,7 @@ const NEW_CLUSTER: &str = "A cluster of your own";
 const ABOUT_NEW_CLUSTER: &str =
     "Five servers, and nothing has happened yet. Enter opens it; u goes back to this run.";
 
-enum ListLine<'a> {
+pub(super) enum ListLine<'a> {
     NewCluster,
     Repair(&'static ListedPlay),
     Practice,
@@ -152,31 +152,9 @@ fn progress_text(view: &View<'_>, listed: &ListedPlay) -> String {
     }
 }
 
-/// The selection in the lesson list.
-pub(crate) enum LessonSelection {
-    /// A new cluster of the user's own, without a play.
-    Own,
-    /// A play, which opens where it was left.
-    Play(&'static ShippedPlay),
-    /// A review question.
-    Question(OldQuestion),
-}
-
-/// Whether the cursor is on the entry for a practice problem, for which [`LessonSelection`] has no variant.
-pub(super) fn is_on_practice(view: &View<'_>) -> bool {
-    matches!(lines(view).get(view.ui.pane_scroll(Pane::Lessons).cursor), Some(ListLine::Practice))
-}
-
-/// The selection in the lesson list. `None` on a heading, and on the entry for a practice problem.
-pub(crate) fn chosen(view: &View<'_>) -> Option<LessonSelection> {
-    match lines(view).get(view.ui.pane_scroll(Pane::Lessons).cursor)? {
-        ListLine::NewCluster => Some(LessonSelection::Own),
-        ListLine::Heading(_) | ListLine::Practice => None,
-        ListLine::Review(question, _) => Some(LessonSelection::Question(*question)),
-        ListLine::Play(listed) | ListLine::Repair(listed) => {
-            Some(LessonSelection::Play(listed.play))
-        }
-    }
+/// The line under the cursor.
+pub(super) fn selected_line<'a>(view: &View<'a>) -> Option<ListLine<'a>> {
+    lines(view).into_iter().nth(view.ui.pane_scroll(Pane::Lessons).cursor)
 }
 
 /// Returns the initial cursor line of the list: the first unfinished play or review question at or after `open_play`,

@@ -14,7 +14,7 @@ use crate::tui::state::{App, Overlay, Pane};
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::keymap::refusal::ON_HEADING;
-use draw::{LessonSelection, chosen, is_on_practice, line_of, line_of_figure, numbered};
+use draw::{ListLine, line_of, line_of_figure, numbered, selected_line};
 use state::LessonList;
 
 /// Marks the typed number as that of a figure instead of a lesson.
@@ -70,8 +70,8 @@ fn choose_figure(app: &mut App, earlier_digits: &str, digit: u8) -> KeyResult {
 pub(crate) fn type_digit(app: &mut App, digit: u8) -> KeyResult {
     let Some(Overlay::Lessons(list)) = app.ui.overlay() else { return Ok(()) };
     let typed = list.typed.clone();
-    if let Some(LessonSelection::Play(play)) = chosen(&app.view())
-        && figures::is_figure(play)
+    if let Some(ListLine::Play(listed)) = selected_line(&app.view())
+        && figures::is_figure(listed.play)
         && let Some(earlier_digits) = typed.strip_prefix(FIGURE_PREFIX)
     {
         return choose_figure(app, earlier_digits, digit);
@@ -105,17 +105,15 @@ fn set_typed(app: &mut App, typed: String) {
 
 /// Opens the selection: a play where it was left, or a review question at its moment.
 pub(crate) fn open_selected(app: &mut App) -> KeyResult {
-    if is_on_practice(&app.view()) {
-        practice::open(app);
-        return Ok(());
-    }
-    match chosen(&app.view()).ok_or(ON_HEADING)? {
-        LessonSelection::Play(play) => resume_play(app, play),
-        LessonSelection::Question(question) => {
+    match selected_line(&app.view()) {
+        Some(ListLine::Play(listed) | ListLine::Repair(listed)) => resume_play(app, listed.play),
+        Some(ListLine::Review(question, _)) => {
             app.open_play(question.lesson.name);
             app.simulation.play_through(question.statement);
         }
-        LessonSelection::Own => app.open_default_cluster(),
+        Some(ListLine::Practice) => practice::open(app),
+        Some(ListLine::NewCluster) => app.open_default_cluster(),
+        Some(ListLine::Heading(_)) | None => return Err(ON_HEADING.into()),
     }
     Ok(())
 }

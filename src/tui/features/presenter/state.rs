@@ -8,7 +8,7 @@ pub(crate) struct PresenterState {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct LectureTimer {
+struct LectureTimer {
     /// When the lecturer first turned a page, on the window's clock.
     started_at: u64,
     /// That page's minute in the lecture's plan.
@@ -16,18 +16,9 @@ pub(crate) struct LectureTimer {
 }
 
 impl PresenterState {
-    pub(crate) fn timer(&self) -> Option<LectureTimer> {
-        self.timer
-    }
-
     /// Starts timing the lecture, unless it is being timed already.
     pub(crate) fn start_timer(&mut self, now: u64, first_minute: u64) {
         self.timer.get_or_insert(LectureTimer { started_at: now, first_minute });
-    }
-
-    /// Replaces the timer with that of the same lecture before it was reloaded.
-    pub(crate) fn restore_timer(&mut self, timer: Option<LectureTimer>) {
-        self.timer = timer;
     }
 
     /// The lecture's minute at a time on the window's clock, and when the next minute starts.

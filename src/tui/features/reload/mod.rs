@@ -95,7 +95,7 @@ pub(crate) fn reload(app: &mut App, result: Result<Simulation, String>) {
         simulation.journal.file = app.simulation.journal.file;
         app.replace_simulation(simulation, OldRun::Discard);
     }
-    app.ui.presenter.restore_timer(old_ui.presenter.timer());
+    app.ui.presenter = old_ui.presenter.clone();
     app.ui.display.set_screen(old_ui.display.screen());
     if let Some(old_help) = old_ui.help() {
         help::open_on(app, old_help.search());

@@ -168,8 +168,10 @@ pub(crate) fn answer(app: &mut App, choice: usize) -> KeyResult {
 /// Runs the step that the question was about, and shows the server's reason.
 fn reveal_decision(app: &mut App, reveal: Reveal) {
     if let Some(played) = &mut app.ui.role_play.played {
-        let reason_chars =
-            played.role_play.question().map_or(0, |question| question.reason.len() as u64);
+        let reason_chars = played
+            .role_play
+            .question()
+            .map_or(0, |question| question.reason.chars().count() as u64);
         let reading_ends_at = app.now + READ_TIME_BASE + READ_TIME_PER_CHAR * reason_chars;
         // Continue automatically only if the clock was running before.
         let continues_by_itself = reveal == Reveal::Briefly && played.was_running;

@@ -88,14 +88,15 @@ pub(crate) fn save(app: &mut App, input: &str) -> Result<(), String> {
     let confirmed = file_to_overwrite(app, &names);
     let name = confirmed.unwrap_or(&names[0]).clone();
     app.outbox.send(LoopRequest::Save { name, text, over: confirmed.is_some() });
-    app.ui.saving.pending = Some(PendingSave::HandIn(PendingHandIn::new(input, names, standing)));
+    let hand_in = PendingHandIn { input: input.to_owned(), names, standing };
+    app.ui.saving.pending = Some(PendingSave::HandIn(hand_in));
     Ok(())
 }
 
 /// Tells the student what the saved hand-in holds, and warns if its solution will not be accepted.
 pub(super) fn report(app: &mut App, name: &str, hand_in: &PendingHandIn) {
     let is_earlier = app.simulation.attempt().is_some_and(|attempt| attempt.is_done_elsewhere());
-    let summary = match *hand_in.standing() {
+    let summary = match hand_in.standing {
         Standing::Reached { goals: 1, .. } if is_earlier => {
             "your earlier attempt, which reached the goal".to_owned()
         }
@@ -124,10 +125,10 @@ pub(super) fn report(app: &mut App, name: &str, hand_in: &PendingHandIn) {
             return;
         }
     };
-    let preferred_name = hand_in.preferred_name();
+    let preferred_name = &hand_in.names[0];
     let remark = match app.preferences.student.as_str() {
         "" => " (without your name)".to_owned(),
-        student if is_file_name(hand_in.input()) => format!(" (your name: {student})"),
+        student if is_file_name(&hand_in.input) => format!(" (your name: {student})"),
         _ if name != preferred_name => format!(" ({preferred_name} already exists)"),
         _ => String::new(),
     };

@@ -115,7 +115,7 @@ pub fn saved(app: &mut App, name: &str, result: Result<(), ExportError>) {
         Err(ExportError::Failed(error)) => {
             let pending = app.ui.saving.pending.take();
             let input = match &pending {
-                Some(PendingSave::HandIn(hand_in)) => hand_in.input(),
+                Some(PendingSave::HandIn(hand_in)) => &hand_in.input,
                 _ => name,
             };
             open_save_prompt(app, input)
@@ -155,7 +155,7 @@ fn lacks_rest_of_open_file(app: &App, name: &str) -> bool {
 /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
 pub(crate) fn ask_to_overwrite(app: &mut App, name: &str, objection: &str) {
     let (prompt, whose) = match app.ui.saving.pending.take() {
-        Some(PendingSave::HandIn(hand_in)) if !is_file_name(hand_in.input()) => {
+        Some(PendingSave::HandIn(hand_in)) if !is_file_name(&hand_in.input) => {
             (open_save_prompt(app, ""), "your")
         }
         _ => (open_save_prompt(app, &next_name(name)), "its"),

@@ -63,27 +63,9 @@ impl SavingState {
 /// A hand-in that the event loop is about to write.
 #[derive(Clone, Debug)]
 pub(super) struct PendingHandIn {
-    input: String,
-    names: Vec<String>,
-    standing: Standing,
-}
-
-impl PendingHandIn {
-    /// `names` are the files to try, in order. There must be at least one.
-    pub(super) fn new(input: &str, names: Vec<String>, standing: Standing) -> Self {
-        Self { input: input.to_owned(), names, standing }
-    }
-
     /// What the student has typed.
-    pub(super) fn input(&self) -> &str {
-        &self.input
-    }
-
-    pub(super) fn standing(&self) -> &Standing {
-        &self.standing
-    }
-
-    pub(super) fn preferred_name(&self) -> &str {
-        &self.names[0]
-    }
+    pub(super) input: String,
+    /// The files to try, in order. There is at least one.
+    pub(super) names: Vec<String>,
+    pub(super) standing: Standing,
 }

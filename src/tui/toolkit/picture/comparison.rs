@@ -41,11 +41,8 @@ pub struct Check {
     pub prev: LogPosition,
     /// `None` until the follower has made the check.
     pub result: Option<PrevEntry>,
-    /// Whether the sender still has the entry `prev`. A former leader may have replaced or lost it.
-    pub is_in_senders_log: bool,
     /// The leader's `matchIndex` for this follower. `None` if the sender no longer leads.
     pub match_index: Option<Index>,
-    pub next_index: Index,
 }
 
 /// What the follower has at `prevLogIndex`.

@@ -38,8 +38,6 @@ struct LogCheck {
     is_in_senders_log: bool,
     /// The leader's `matchIndex` for this follower. `None` if the append's sender no longer leads.
     match_index: Option<Index>,
-    /// The leader's `nextIndex` for this follower.
-    next_index: Index,
     /// The append, or the reply to it.
     message: MessageNumber,
     /// Whether the follower has made the check.
@@ -68,9 +66,9 @@ impl PrevEntry {
 impl LogCheck {
     /// Omits the result until the follower has made the check.
     fn shown(&self) -> Check {
-        let Self { follower, prev, is_in_senders_log, match_index, next_index, .. } = *self;
+        let Self { follower, prev, match_index, .. } = *self;
         let result = self.is_done.then_some(self.prev_entry);
-        Check { follower, prev, result, is_in_senders_log, match_index, next_index }
+        Check { follower, prev, result, match_index }
     }
 
     /// Whether a pointer names the follower, either alone or with the index that is checked.
@@ -282,7 +280,6 @@ fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> 
     };
     Some(LogCheck {
         follower,
-        next_index: leader.next_index(follower),
         prev: append.prev,
         prev_entry: PrevEntry::in_log_of(node, append.prev),
         is_in_senders_log,
@@ -318,7 +315,6 @@ fn check_of_reply(
     };
     is_current.then_some(LogCheck {
         follower,
-        next_index: leader.next_index(follower),
         prev,
         prev_entry,
         is_in_senders_log: true,

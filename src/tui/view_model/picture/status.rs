@@ -15,8 +15,8 @@ pub(crate) enum ServerStatus {
     Leader,
     /// It leads, but others have moved on to a higher term.
     Stale,
-    /// It leads, but reaches only this many servers, including itself, which is not a majority.
-    Alone(usize),
+    /// It leads, but reaches no majority.
+    Alone,
     Candidate,
     /// It is collecting pre-votes.
     PreCandidate,
@@ -58,9 +58,7 @@ impl<'a> View<'a> {
             // A leader cannot know whether the others still follow it.
             Some(Role::Leader) if self.shows().viewpoint.is_some() => ServerStatus::Leader,
             Some(Role::Leader) if self.facts.is_stale_leader(node) => ServerStatus::Stale,
-            Some(Role::Leader) if !self.facts.reach.has_majority(node.id()) => {
-                ServerStatus::Alone(self.facts.reached(node).counted().len())
-            }
+            Some(Role::Leader) if !self.facts.reach.has_majority(node.id()) => ServerStatus::Alone,
             Some(Role::Leader) => ServerStatus::Leader,
         }
     }
@@ -69,7 +67,7 @@ impl<'a> View<'a> {
     pub(crate) fn status(&self, node: NodeView<'a>) -> Status {
         let status = self.server_status(node);
         let condition = match status {
-            ServerStatus::Leader | ServerStatus::Alone(_) => {
+            ServerStatus::Leader | ServerStatus::Alone => {
                 let transfer = node.raft().and_then(RaftNode::transferring);
                 transfer.map(|transfer| Condition::Transferring(transfer.to))
             }
@@ -87,7 +85,7 @@ impl<'a> View<'a> {
             ServerStatus::Down => Some(Condition::Down),
             ServerStatus::Damaged => Some(Condition::Damaged),
         };
-        let is_cut_off = matches!(status, ServerStatus::Stale | ServerStatus::Alone(_))
+        let is_cut_off = matches!(status, ServerStatus::Stale | ServerStatus::Alone)
             && !self.facts.reach.has_majority(node.id());
         // Only an observer knows these two, and a question may ask for them.
         let explains = self.shows().explanations;
@@ -108,23 +106,13 @@ impl<'a> View<'a> {
         matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
     }
 
-    /// The candidate that is closest to winning.
+    /// The candidate that is closest to winning. [Outsiders](Self::is_outsider) count only if there are no others.
     pub(crate) fn first_candidate(&self) -> Option<NodeView<'a>> {
-        self.leading_candidates().first().copied()
-    }
-
-    /// The candidates of the highest term that has any, the one with the most votes first. [Outsiders](Self::is_outsider)
-    /// count only if there are no others.
-    pub(crate) fn leading_candidates(&self) -> Vec<NodeView<'a>> {
-        let mut candidates: Vec<_> =
-            self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate)).collect();
-        if !candidates.iter().all(|node| self.is_outsider(*node)) {
-            candidates.retain(|node| !self.is_outsider(*node));
-        }
-        let term = candidates.iter().map(|node| node.hard_state().term).max();
-        candidates.retain(|node| Some(node.hard_state().term) == term);
-        candidates.sort_by_key(|node| Reverse(self.vote_count(*node)));
-        candidates
+        let candidates = self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate));
+        candidates.min_by_key(|&node| {
+            let votes = self.facts.votes(node).map_or(0, |tally| tally.counted().len());
+            (self.is_outsider(node), Reverse(node.hard_state().term), Reverse(votes))
+        })
     }
 
     /// Whether a server counts votes among voters that do not include it, and that may be shown.
@@ -143,11 +131,6 @@ impl<'a> View<'a> {
     /// Whether a server's addition was refused or discarded, and that may be shown.
     pub(crate) fn is_not_added(&self, node: NodeView<'_>) -> bool {
         self.shows().viewpoint.is_none() && self.facts.is_not_added(node.id())
-    }
-
-    /// The number of votes that count for a server.
-    pub(crate) fn vote_count(&self, node: NodeView<'_>) -> usize {
-        self.facts.votes(node).map_or(0, |tally| tally.counted().len())
     }
 
     /// The term of a split vote, if there is one and it may be shown.

@@ -98,7 +98,6 @@ pub(crate) fn votes(votes: Count, role: Option<Role>) -> String {
     } else if votes.is_joint() {
         format!("{number} ({votes})")
     } else if role == Some(Role::PreCandidate) {
-        // `2/5 pre-votes`: a server's row has no room for more.
         format!("{votes:#} {plural}")
     } else {
         format!("{votes} {plural}")

@@ -43,21 +43,8 @@ pub(crate) struct Original {
     pub(crate) loses_or_holds: bool,
 }
 
-/// A copy of the present run in which the edit has been made. It is shared, because the editor is often copied.
-#[derive(Clone, Debug)]
-struct EditedRun(Arc<Run>);
-
-/// Runs cannot be compared, and this one follows from the editor's other fields.
-impl PartialEq for EditedRun {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl Eq for EditedRun {}
-
 /// The result of analysing the rows. Any edit discards it.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 struct Findings {
     answers: Answers,
     /// For each server, the values that follow from the edit. Empty if the rows are not an edit, or no run can have them.
@@ -78,7 +65,7 @@ pub(crate) enum Request {
     Refuse(&'static str),
 }
 
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct LogEditor {
     draft: Draft,
     /// The draft with which the editor opened.
@@ -93,7 +80,7 @@ pub(crate) struct LogEditor {
     /// `None` while the analysis is pending, or if the text is invalid.
     findings: Option<Findings>,
     /// `None` unless the edit has [`Self::statements`], and they can be carried out.
-    edited_run: Option<EditedRun>,
+    edited_run: Option<Arc<Run>>,
     /// Whether the user has asked for a new run, even if only crashes and cuts have changed.
     wants_new_run: bool,
     /// Why the moment on screen cannot be edited, if it cannot.
@@ -327,11 +314,11 @@ impl LogEditor {
 
     /// A copy of the present run that has carried out the [`Self::statements`].
     pub(crate) fn edited_run(&self) -> Option<&Run> {
-        self.edited_run.as_ref().map(|run| &*run.0)
+        self.edited_run.as_deref()
     }
 
     pub(crate) fn set_edited_run(&mut self, run: Option<Run>) {
-        self.edited_run = run.map(|run| EditedRun(Arc::new(run)));
+        self.edited_run = run.map(Arc::new);
     }
 
     pub(crate) fn text(&self) -> String {

@@ -210,7 +210,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns an entry that a server must delete: its first conflicting write, or its first conflicting no-op if it has no
-    /// such write.
+    /// such write. Of a very long conflict, it looks only at the last [`CONFLICTS_SEARCHED_MAX`] committed indexes.
     pub(crate) fn entry_to_delete(&self, node: NodeView<'a>) -> Option<Entry<'a>> {
         let log = node.log();
         let committed_indexes = (1..=log.last_index().min(self.committed()).0).rev();
@@ -297,8 +297,8 @@ impl<'a> Majority<'a, '_> {
     fn minority_leader(&self, successor: Option<NodeView<'a>>) -> Option<Situation<'a>> {
         let mut outside = self.facts.view.nodes().filter(|node| !self.servers.contains(node.id()));
         let leader = outside.find(|node| node.role() == Some(Role::Leader))?;
-        let favourite = match self.awaiting_timeout() {
-            Some(Situation::NoLeader { favourite, .. }) if successor.is_none() => favourite,
+        let favourite = match successor.is_none().then(|| self.awaiting_timeout()).flatten() {
+            Some(Situation::NoLeader { favourite, .. }) => favourite,
             _ => None,
         };
         Some(Situation::MinorityLeader {

@@ -178,7 +178,7 @@ pub(super) fn has_rule_off(step: &[&ClusterEvent]) -> bool {
 /// The column where a reason starts.
 pub(super) fn reason_column(view: &View<'_>, pane_width: u16) -> u16 {
     let indent = if pane_width >= WIDTH_FOR_INDENT { INDENT } else { 0 };
-    tick_column_width(view) + 2 + indent
+    text_column(view) + indent
 }
 
 /// Keeps the first `lines_max` lines. If any are dropped, the last one ends in an ellipsis and `suffix`, within `width`.

@@ -142,7 +142,7 @@ pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
 }
 
 pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
-    key_list::help("", beneath).into_iter().map(HelpItem::from).collect()
+    key_list::help(beneath).into_iter().map(HelpItem::from).collect()
 }
 
 /// The keys for a search that only names an action, perhaps with its object: `kill`, `pause a server`.

@@ -108,7 +108,7 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
 fn legend_lines(beneath: &View<'_>) -> Vec<HelpItem> {
     let signs = beneath.ui.help().map_or(&[][..], |help| &help.signs_on_screen);
     let is_on_screen = |item: &HelpItem| matches!(&item.line, HelpLine::Key { keys, .. } if signs.iter().any(|sign| sign == keys));
-    let (shown, others) = legend_rows("").into_iter().map(HelpItem::from).partition(is_on_screen);
+    let (shown, others) = legend_rows().map(HelpItem::from).partition(is_on_screen);
     let mut lines = titled("Signs on the screen right now", shown);
     lines.extend(titled("Other signs", others));
     lines

@@ -63,14 +63,6 @@ impl WireMessage<'_> {
         likeness(self) == likeness(other) && !self.message.is_routine && !self.is_lost()
     }
 
-    pub(super) fn is_reply(&self) -> bool {
-        use MessageKind::{AppendReply, PreVoteReply, ReadIndexReply, SnapshotReply, VoteReply};
-        matches!(
-            self.message.kind,
-            VoteReply | PreVoteReply | AppendReply | SnapshotReply | ReadIndexReply
-        )
-    }
-
     pub(super) fn is_refusal(&self) -> bool {
         use MessageSummary::{AppendReply, PreVoteReply, ReadIndexReply, RoundReply, VoteReply};
         matches!(
@@ -116,7 +108,7 @@ impl WireMessage<'_> {
         let Some((_, summary)) = self.message.contents else {
             let is_vote =
                 matches!(self.message.kind, MessageKind::VoteReply | MessageKind::PreVoteReply);
-            return if is_vote || (self.is_reply() && self.is_chosen) {
+            return if is_vote || (self.message.kind.is_reply() && self.is_chosen) {
                 fixed(&["reply"])
             } else {
                 Vec::new()

@@ -184,7 +184,7 @@ fn fault(context: &Context<'_>, seat: &Seat<'_>, speakers: &[&Row<'_>]) -> Optio
 
 fn is_on_branch(context: &Context<'_>, item: &WireMessage<'_>, seat: &Seat<'_>) -> bool {
     let Wire { from, to, .. } = *item.wire;
-    let (asker, asked) = if item.is_reply() { (to, from) } else { (from, to) };
+    let (asker, asked) = if item.message.kind.is_reply() { (to, from) } else { (from, to) };
     let is_speaker = |server: NodeId| context.picture.row(server).map(Row::is_speaker);
     let server = match (is_speaker(asker), is_speaker(asked)) {
         (Some(false), Some(true)) | (Some(_), None) => asker,
@@ -273,7 +273,9 @@ fn labels(
         .map(|word| if is_leaving { format!("{head} {word}") } else { format!("{word} {head}") });
     match speakers {
         // A reply from the speaker needs its name, or it would look like a request.
-        [speaker] if speaker.server == other && is_leaving == item.is_reply() => bare.collect(),
+        [speaker] if speaker.server == other && is_leaving == item.message.kind.is_reply() => {
+            bare.collect()
+        }
         // A label without a name would be taken for that speaker's. Another pane names both ends of the subject.
         [speaker]
             if speaker.server != other && context.picture.subject != Some(item.message.number) =>
