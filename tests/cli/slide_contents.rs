@@ -316,3 +316,12 @@ fn an_entry_is_no_sentence_from_the_right_however_many_words_it_has() {
         }
     }
 }
+
+#[test]
+fn the_text_has_the_links_that_lose_or_hold_messages() {
+    let slides = slides_of("cluster 3; lose s1->s2; hold s3->s1; note \"Here\"");
+    assert_eq!(
+        with_text(&slides, "Here").facts,
+        ["Messages from s1 to s2 are lost.", "Messages from s3 to s1 are held."]
+    );
+}

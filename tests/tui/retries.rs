@@ -280,3 +280,14 @@ fn a_session_reopens_with_a_retry_whose_name_looks_like_a_number() {
 fn asking_for_a_session_says_how_to_number_a_command() {
     TestWindow::of(3).line("session alice").sees("c1:1");
 }
+
+#[test]
+fn the_zoomed_logs_mark_a_skipped_command() {
+    let twice = "submit incr n 1 c1:1; settle; submit incr n 1 c1:1; settle; tick 8";
+    // The larger cluster has its commands in a column of their own.
+    for nodes in [2, 7] {
+        let mut window = after(nodes, &format!("elect s1; settle; {twice}"));
+        assert_has(&window.keys("z").row("#3"), "n+=1 c1:1 skipped");
+        assert!(!window.row("#2").contains("skipped"));
+    }
+}

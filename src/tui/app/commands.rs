@@ -182,7 +182,6 @@ impl App {
 
     /// Starts a search for a condition. Pauses the clock, so that the state found stays on the screen.
     fn find(&mut self, condition: &str) -> Result<(), String> {
-        command::check_ready_for_line(self)?;
         self.simulation.find(condition, DEFAULT_STATE_BUDGET)?;
         alarm::close_to_act(self);
         self.ui.clock.pause();

@@ -6,10 +6,9 @@
 use super::View;
 use super::page_text::PageText;
 use crate::raft::ids::NodeId;
-use crate::raft::transport::{InFlight, MessageKind};
 
 use crate::session::Page;
-use crate::sim::cluster::event::{EventId, MessageSummary};
+use crate::sim::cluster::event::EventId;
 
 /// What the panes may show in a frame. Get it from [`View::shows`].
 #[derive(Clone, Copy)]
@@ -60,8 +59,8 @@ pub(crate) struct Disclosure {
     /// Entries that were deleted up to this event are not shown. In a practice problem, a deletion that sets up one question
     /// could be the answer to the next.
     pub(crate) deletions_after: EventId,
-    /// The yes or no of a reply. See also [`Self::may_show_verdict`].
-    pub(super) verdicts: bool,
+    /// The yes or no of a reply. A yes is hidden too, or every reply without a verdict would be known to be a no.
+    pub(crate) verdicts: bool,
 }
 
 impl Disclosure {
@@ -114,18 +113,6 @@ impl Disclosure {
                 || !sees_all
                 || before_question.is_some_and(PageText::mentions_refusal),
         }
-    }
-
-    /// Whether a message may show its verdict: the yes or no of a vote reply, or the no of another reply. True for a
-    /// message that has none.
-    pub(crate) fn may_show_verdict(self, flight: &InFlight) -> bool {
-        self.verdicts || self.may_show_verdict_of(MessageSummary::of(&flight.envelope))
-    }
-
-    /// Like [`Self::may_show_verdict`], for a message that need not be in flight.
-    pub(crate) fn may_show_verdict_of(self, summary: MessageSummary) -> bool {
-        let is_vote = matches!(summary.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply);
-        self.verdicts || (!is_vote && summary.is_yes() != Some(false))
     }
 
     /// What a heading says in place of contents that need [`Self::explanations`]. `None` if they are shown.

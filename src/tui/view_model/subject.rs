@@ -4,13 +4,13 @@
 
 use super::View;
 use super::page_text::PageText;
-use crate::raft::ids::{NodeId, Term};
+use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::feed::LostMessage;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::{Fact, MessageSummary};
+use crate::sim::cluster::event::Fact;
 use crate::sim::explain::rpc::{LostRpc, RpcReport};
 use crate::tui::state::Pane;
 

@@ -109,6 +109,9 @@ fn assert_documented_type(name: &str, value: &Value) {
         | (JsonType::Word | JsonType::NumberOrWord | JsonType::Text, Value::String(_))
         | (JsonType::Flag, Value::Bool(_)) => true,
         (JsonType::Node | JsonType::NodeOrNull, Value::String(text)) => is_node(text),
+        (JsonType::NodeOrWord, Value::String(text)) => {
+            is_node(text) || ["term", "one"].contains(&&**text)
+        }
         (JsonType::Nodes, Value::Array(items)) => items.iter().all(Value::is_string),
         (JsonType::Groups, Value::Array(items)) => items.iter().all(Value::is_array),
         _ => false,

@@ -329,3 +329,12 @@ fn no_alarm_stands_above_a_question() {
         assert_eq!(shown, [is_shown, false, true], "{note}");
     }
 }
+
+#[test]
+fn the_list_of_messages_hides_a_yes_at_a_question_as_it_hides_a_no() {
+    let play = "cluster 3\nelect s1\nsettle\nsubmit x=1\ndeliver s1->s2\nnote \"Look.\"\n\
+        ask \"What now?\" | *\"this\" | \"that\"\nanswer \"Fine.\"";
+    let mut window = TestWindow::playing(play).sized(200, 50);
+    window.press_until("PgDn", |window| window.is_at_question());
+    window.keys("Tab Tab").sees("append reply").misses("append reply: yes");
+}

@@ -253,3 +253,12 @@ fn typing_or_pasting_replaces_a_suggested_name() {
 fn down_keeps_the_text_if_up_has_recalled_nothing() {
     TestWindow::of(3).keys("c city= Up oslo Down").sees("client> city= oslo");
 }
+
+#[test]
+fn typing_goes_on_after_a_completion_of_a_suggestion() {
+    let mut line = Prompt::open(PromptKind::Save, "run");
+    line.offer(vec![candidate(0..3, "runs/")]);
+    assert!(line.complete());
+    line.edit(Key::char('a'));
+    assert_eq!(line.text(), "runs/a");
+}

@@ -175,3 +175,14 @@ fn a_comparison_keeps_a_leader_stale_after_its_successor_has_crashed() {
     let pages = comparison(window.keys("u u u").line("tick").keys("B")).concat();
     assert!(pages.contains("s1: leader here, stale leader there"), "{pages}");
 }
+
+#[test]
+fn the_newest_branch_shows_its_leader_wherever_it_forks() {
+    let mut window = after(3, "mark early; elect s1; settle; mark late; tick");
+    for number in 0..17 {
+        window.line("back late").line(&format!("submit x={number}"));
+    }
+    window.line("back early").line("elect s3; settle");
+    let mut window = window.sized(120, 80);
+    window.keys("B").sees("s3 leads term 1");
+}

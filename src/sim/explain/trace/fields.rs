@@ -1,8 +1,8 @@
 //! Help text for the keys and fields of JSON event lines. `assets/events.txt` shows which event has which.
 
 use JsonType::{
-    Cause, Flag, Groups, Node, NodeOrNull, Nodes, Number, NumberOrNull, NumberOrWord, Text, Word,
-    WordOrNull,
+    Cause, Flag, Groups, Node, NodeOrNull, NodeOrWord, Nodes, Number, NumberOrNull, NumberOrWord,
+    Text, Word, WordOrNull,
 };
 
 /// The documentation of one key or field.
@@ -30,6 +30,7 @@ pub enum JsonType {
     /// A node, such as `"s1"`. A link's end can also be `"*"`, any node.
     Node,
     NodeOrNull,
+    NodeOrWord,
     Nodes,
     /// A list of lists of nodes.
     Groups,
@@ -50,6 +51,7 @@ impl JsonType {
             Self::Flag => "true or false",
             Self::Node => "server",
             Self::NodeOrNull => "server or null",
+            Self::NodeOrWord => "server or word",
             Self::Nodes => "servers",
             Self::Groups => "lists of servers",
             Self::Cause => "object",
@@ -86,7 +88,7 @@ pub const FIELD_NAMES: &[NameRow] = &[
     row("at", NumberOrWord, "where in the file, in bytes; of `armed`: write, sync or send"),
     row("before", Number, "the term or index until now"),
     row("both", Flag, "whether both directions are meant"),
-    row("by", Node, "whose message or leadership did it"),
+    row("by", NodeOrWord, "whose message or leadership did it; of `backtrack`: term or one"),
     row("bytes", Number, "how many bytes"),
     row("client", Number, "a client that numbers its commands"),
     row("commit_index", Number, "committed up to this index"),
@@ -132,7 +134,7 @@ pub const FIELD_NAMES: &[NameRow] = &[
     row("of", Node, "whose links"),
     row("old_counted", Number, "only under C_old,new: how many of the old voters are counted"),
     row("old_needed", Number, "only under C_old,new: how many of the old voters are a majority"),
-    row("on", Flag, "whether it syncs, or new leaders append a no-op"),
+    row("on", Flag, "whether the disk syncs, or the setting is on"),
     row("original", Number, "the number of the message that was copied"),
     row("peer", Node, "whom the leader deals with"),
     row("percent", Number, "of all messages"),
@@ -147,7 +149,7 @@ pub const FIELD_NAMES: &[NameRow] = &[
     row("save", Number, "the save's number"),
     row("rule", Word, "the name of a rule of the rulebook"),
     row("serial", Number, "which of the client's commands"),
-    row("setting", Word, "election, delay, loss, duplicate, sync, noop or burst"),
+    row("setting", Word, "election, delay, loss, duplicate, sync, noop, burst, prevote, checkquorum, heartbeat, backtrack, snapshot, lease or followerreads"),
     row("snapshot_index", Number, "the last entry that a snapshot covers: its index"),
     row("snapshot_term", Number, "the last entry that a snapshot covers: its term"),
     row("term", Number, "a term: the message's, the entry's or the server's"),

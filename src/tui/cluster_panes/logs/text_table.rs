@@ -1,7 +1,7 @@
 //! A picture in words, for a slide's reader who cannot see it: the servers, their stores and the network.
 
 use super::role;
-use crate::raft::ids::{Index, NodeSet};
+use crate::raft::ids::Index;
 use crate::raft::node::event::words::joined;
 use crate::tui::toolkit::picture::{LinkFault, Log, Network, Picture, Row, Store, Tile};
 use crate::tui::view_model::entry_text::content_text;
@@ -37,11 +37,12 @@ fn network_lines(network: &Network) -> Vec<String> {
     }
     for side in sides {
         for from in side.iter() {
-            let cuts = network.wires.iter().filter(|wire| wire.fault == Some(LinkFault::Cut));
-            let cut_to: NodeSet = cuts.filter(|it| it.from == from).map(|it| it.to).collect();
-            let unreached = cut_to.intersection(*side);
-            if !unreached.is_empty() {
-                lines.push(format!("Messages from {from} to {} are lost.", joined(unreached)));
+            let wires = network.wires.iter().filter(|it| it.from == from && side.contains(it.to));
+            let faults = wires.filter_map(|wire| {
+                Some((if wire.fault? == LinkFault::Hold { "held" } else { "lost" }, wire.to))
+            });
+            for (fate, receivers) in words::group_servers(faults) {
+                lines.push(format!("Messages from {from} to {} are {fate}.", joined(receivers)));
             }
         }
     }

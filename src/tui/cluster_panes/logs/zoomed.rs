@@ -17,7 +17,7 @@ use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::picture::paint;
 use crate::tui::toolkit::picture::placed::{Form, Mark, Placed, PlacedEntry};
 use crate::tui::toolkit::wrap::wrap;
-use crate::tui::view_model::entry_text::{cell_text, cell_width};
+use crate::tui::view_model::entry_text::{cell_text, cell_width, skip_note};
 use crate::tui::view_model::{Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -125,6 +125,8 @@ impl<'a> ZoomedLogs<'a> {
                 // Limit each command to half a page, so that two conflicting entries at one index fit on the page
                 // together.
                 let command = cell_text(view, *entry, cells(usize::from(width) * page / 2));
+                let mut notes = view.seen_nodes().map(|node| skip_note(view, node, *entry));
+                let command = command + notes.find(|it| !it.is_empty()).unwrap_or_default();
                 let mut texts = wrap(&command, width).into_iter();
                 let text = texts.next().unwrap_or_default();
                 self.lines.push(ListLine { entries: vec![*entry], text, ..line });
@@ -247,7 +249,8 @@ impl<'a> ZoomedLogs<'a> {
             indexes: entry.index..=entry.index,
             term: Some(entry.term),
             text: if command_width > 0 {
-                cell_text(view, entry, command_width)
+                let note = skip_note(view, node, entry);
+                cell_text(view, entry, command_width.saturating_sub(columns(note))) + note
             } else {
                 String::new()
             },

@@ -169,7 +169,7 @@ pub(super) fn describe(view: &View<'_>, flight: &InFlight) -> String {
         let last = append.prev.index.plus(append.entries.len() as u64);
         return format!("append {}", words::entries(first, last));
     }
-    match MessageSummary::of(envelope).is_yes().filter(|_| view.shows().may_show_verdict(flight)) {
+    match MessageSummary::of(envelope).is_yes().filter(|_| view.shows().verdicts) {
         Some(true) => format!("{}: yes", kind.name()),
         Some(false) => format!("{}: no", kind.name()),
         None => kind.name(),

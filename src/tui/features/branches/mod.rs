@@ -23,8 +23,11 @@ const REPLAYED_BRANCHES_MAX: usize = 16;
 pub(crate) fn open(app: &mut App) {
     let history = app.simulation.history();
     let branches = branches_in_order(history);
-    let ends =
-        branch_ends(history, &branches[branches.len().saturating_sub(REPLAYED_BRANCHES_MAX)..]);
+    let mut by_age = branches.clone();
+    by_age.sort_unstable();
+    let newest = &by_age[by_age.len().saturating_sub(REPLAYED_BRANCHES_MAX)..];
+    let replayed: Vec<_> = branches.iter().copied().filter(|it| newest.contains(it)).collect();
+    let ends = branch_ends(history, &replayed);
     app.ui.open_overlay(Overlay::Branches(BranchTree { ends, comparison: None }));
 
     let current = history.here().branch;

@@ -84,7 +84,7 @@ pub(crate) fn check_command(app: &App, command: &Command) -> Result<(), String> 
         }
         Command::ReturnToMark => check_ready_for_line(app),
         Command::Why(_) => check_may_ask(app),
-        Command::Find(_) => check_may_find(app),
+        Command::Find(_) => check_may_find(app).and_then(|()| check_ready_for_line(app)),
         Command::StartChaos => chaos::check_available(app),
         Command::Reload => reload::file(app).map(drop),
         Command::ShowLectureTime(true) if !app.frame.play_needs().is_lecture => {

@@ -1,7 +1,7 @@
 //! The prompt: opening it, editing and recalling a line, and Enter.
 //!
 //! [`reading`] turns the line into a [`Command`], which [`mod@preview`] describes while the user types, and which
-//! `App::run_command` carries out on Enter. So the preview and the action cannot disagree.
+//! `App::run_command` carries out on Enter. So both read the line in the same way.
 
 mod advice;
 pub(crate) mod command;

@@ -229,6 +229,7 @@ impl Prompt {
         }
         self.cursor = LineCursor::at(candidate.replaces.start + candidate.text.len(), &line);
         self.text = line;
+        self.suggested_from = None;
         self.error.clear();
         self.completion = Some(Completion { original, index });
         true

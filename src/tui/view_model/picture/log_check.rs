@@ -140,7 +140,7 @@ impl LogChecks {
             Some(reply) => {
                 let is_rejection = matches!(reply.outcome, AppendOutcome::Refused { .. });
                 let is_in_term = flight.envelope.term == leader.hard_state().term;
-                if !is_rejection || !is_in_term || !view.shows().may_show_verdict(flight) {
+                if !is_rejection || !is_in_term || !view.shows().verdicts {
                     return None;
                 }
                 check_of_reply(view, leader, flight, reply)?

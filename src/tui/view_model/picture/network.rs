@@ -125,7 +125,6 @@ impl<'a> View<'a> {
         }
     }
 
-    /// A yes is hidden whenever a no is, or every hidden reply would be known to be a no.
     fn shows_contents(&self, summary: MessageSummary) -> bool {
         self.shows().verdicts || summary.is_yes().is_none()
     }

@@ -21,7 +21,7 @@ impl<'a> View<'a> {
         }
 
         picture.notices.extend(self.split_vote().map(Notice::SplitVote));
-        // The presenter view has no keys, so it marks only a server that the user has chosen.
+        // The presenter view has no keys, so it marks the selection only once the user has chosen a server.
         if self.ui.display.presents()
             && self.ui.selection.chosen_at().is_none()
             && !self.ui.selection.is_on_entry()
