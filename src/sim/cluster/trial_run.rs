@@ -1,5 +1,5 @@
-//! Runs a copy of a cluster ahead, tick by tick and within a budget. Forecasts are made this way, so they know of every
-//! fault and setting that the cluster has.
+//! Runs a copy of a cluster ahead, tick by tick and within a budget. The copy has every fault and setting of the
+//! cluster. The session's `StepsAhead` does the same for a whole run, step by step and with chaos.
 
 use super::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer};
 use crate::raft::ids::Tick;

@@ -116,3 +116,10 @@ fn a_long_warning_wraps() {
     let shown = window.shown();
     assert!(shown.split_whitespace().collect::<Vec<_>>().join(" ").ends_with(&warning), "{shown}");
 }
+
+#[test]
+fn the_caption_of_a_vote_is_not_cut_in_the_narrowest_window() {
+    let mut window = TestWindow::of(3).sized(40, 14);
+    window.line("elect s1; settle; submit pear=ripe; settle; elect s3").keys("e e");
+    assert_eq!(window.row("lastLogIndex").trim(), "lastLogIndex 2, lastLogTerm 1");
+}

@@ -101,5 +101,6 @@ fn vote_captions(
     vec![
         format!("{link}: {fields}; {voter_end}"),
         format!("{fields}; {voter}'s log ends at #{}", voter_last.index),
+        fields,
     ]
 }
